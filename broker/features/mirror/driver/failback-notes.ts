@@ -1,14 +1,14 @@
-// The lines about access in the plan of a failback: the ACLs that it deletes, and the ACLs and users that only this cluster keeps.
+// Reads the ACLs and users of the source cluster for the plan of a failback, so that a person sees how access differs before agreeing.
 
 import type { Cluster } from '../../../../client/cluster.ts';
 import { ApiError } from '../../../../client/errors.ts';
-import { aclText, namedAcl } from '../../../../common/protocol/acl.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { describeUserScramCredentialsApi } from '../../../../common/protocol/generated/describe-user-scram-credentials.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { MirrorImage } from '../../../core/metadata/feature-records/mirrors.ts';
 import { scramCredentialsIn } from '../../../core/metadata/keyed-records.ts';
+import { type AccessPlan, aclPlanOf, keptUserNotes } from '../rules/control/access-plan.ts';
 import { mirrorSettingsOf } from '../rules/mirror-settings.ts';
 import { planAdoption } from '../rules/sync/acl-adoption.ts';
 import type { MirrorSources } from '../source/mirror-sources.ts';
@@ -26,22 +26,10 @@ export interface FailbackQuestion {
   readonly mayDeleteAcls: boolean;
 }
 
-export interface AccessPlan {
-  readonly notes: string[];
-  /** Otherwise the failback must delete no ACL that the source cluster lacks now. */
-  readonly listsRevokedAcls: boolean;
-}
-
 const unlisted = (...notes: string[]): AccessPlan => ({ notes, listsRevokedAcls: false });
 
-const linesMax = 100;
 /** The request of the plan waits meanwhile. */
 const readMsMax = 8_000;
-
-function linesOf<Item>(items: readonly Item[], line: (item: Item) => string, what: string): string[] {
-  const more = items.length - linesMax;
-  return [...items.slice(0, linesMax).map(line), ...(more > 0 ? [`And ${more} more ${what}.`] : [])];
-}
 
 async function aclNotes(source: Cluster, question: FailbackQuestion): Promise<AccessPlan> {
   const { image, mirror, clusterId, topics, timers, mayDeleteAcls } = question;
@@ -59,26 +47,7 @@ async function aclNotes(source: Cluster, question: FailbackQuestion): Promise<Ac
     timers,
     planAdoption(acls, { image, mirror, reverse, planned: new Set(topics) }),
   );
-  const cannotTell =
-    'The source cluster shows no mirror of this one, so a revoked ACL cannot be told from a local one. The user of the mirror needs DescribeConfigs on that cluster.';
-  const needsAlter = 'A failback deletes revoked ACLs only for a person with Alter on the cluster.';
-  const kept = mayDeleteAcls ? local : [...revoked, ...local];
-  const notes = [
-    ...linesOf(
-      mayDeleteAcls ? revoked : [],
-      (acl) => `Deletes the ACL "${aclText(namedAcl(acl))}", which the source cluster lacks.`,
-      'ACL(s) to delete',
-    ),
-    ...linesOf(
-      kept,
-      (acl) =>
-        `Keeps the ACL "${aclText(namedAcl(acl))}", which the source cluster lacks. If it was revoked there, delete it here.`,
-      'ACL(s) that stay',
-    ),
-    ...(local.length > 0 && reverse.length === 0 ? [cannotTell] : []),
-    ...(kept.length > local.length ? [needsAlter] : []),
-  ];
-  return { notes, listsRevokedAcls: mayDeleteAcls && reverse.length > 0 };
+  return aclPlanOf({ revoked, local, mayDeleteAcls, hasReverseMirror: reverse.length > 0 });
 }
 
 async function userNotes(source: Cluster, { image }: FailbackQuestion): Promise<string[]> {
@@ -87,15 +56,7 @@ async function userNotes(source: Cluster, { image }: FailbackQuestion): Promise<
   const response = await (await source.any()).request(describeUserScramCredentialsApi, { users: null });
   if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, 'the users');
   for (const { user } of response.results) users.delete(user);
-  return [
-    ...linesOf(
-      [...users],
-      (user) =>
-        `Keeps the user ${user}, which the source cluster lacks. If it was deleted there, delete it here.`,
-      'user(s) that stay',
-    ),
-    'Keeps the passwords and quotas of this cluster. `caudal mirror import-users --replace` takes those of the source cluster.',
-  ];
+  return keptUserNotes([...users]);
 }
 
 /** An error of the source cluster becomes a line too, because it does not keep the topics from their failback. */

@@ -6,52 +6,29 @@
 
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { isMirrorFailure } from '../../../../common/protocol/mirror/mirror-problem.ts';
+import { isUrgent, pauseBeforeSurvey, StepTiming, type SurveyPause } from '../rules/control/step-timing.ts';
 import { decideMirrorStep } from '../rules/controller/mirror-step.ts';
 import { mirrorNamed } from '../../../core/metadata/feature-records/mirrors.ts';
-import { noLeader } from '../../../core/metadata/partition-image.ts';
-import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import { type MirrorReports, type TopicOfMirror, topicsOfMirror } from '../rules/control/mirror-reports.ts';
-import {
-  areRecordsComplete,
-  hasReset,
-  holdingTopics,
-  type MirrorStep,
-  newsIn,
-  nextMirrorStep,
-} from '../rules/control/next-step.ts';
+import { type MirrorStep, newsIn, attemptForFinalOffsets } from '../rules/control/next-step.ts';
 import { ProposalError } from '../../../host/controller/controller-gate.ts';
 import type { DriverContext } from './driver-context.ts';
 import { MirrorSurvey } from './mirror-survey.ts';
 
-const surveyMs = 1_000;
-/** The interval while producers wait for a promotion or a failover. */
-const quickSurveyMs = 25;
-/** An answer has a report for each partition, so a large mirror is surveyed less often: 10,000 partitions each 100 ms. */
-const partitionsPerMs = 100;
-/** A new epoch of one source partition writes the state of its whole topic. The next ones wait this long for each partition of that write. */
-const epochsPauseMs = 5;
 /** The time for which a step waits for the slowest broker. */
 const answerWaitMs = 100;
 
-/** A partition without a leader needs no quick survey, because its election changes the metadata. */
-const isUrgent = (topic: TopicOfMirror): boolean =>
-  topic.mirror.phase === 'holding' ||
-  (hasReset(topic) &&
-    topic.partitions.some(({ leader }, index) => leader !== noLeader && !isWritable(topic, index)));
-
-const partitionCount = (topics: readonly TopicOfMirror[]): number =>
-  topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
+type WatchState =
+  | { readonly kind: 'waiting'; readonly timer: TimerHandle; readonly pace: SurveyPause['pace'] }
+  | { readonly kind: 'stepping' }
+  | { readonly kind: 'closed' };
 
 export class MirrorWatch {
   readonly #context: DriverContext;
   readonly #name: string;
   #survey: MirrorSurvey | undefined;
-  #holding: { readonly attempt: number; readonly since: number } | undefined;
-  /** Undefined while a step runs. */
-  #timer: TimerHandle | undefined;
-  #epochsDueAt = 0;
-  #isQuick = false;
-  #isClosed = false;
+  readonly #timing = new StepTiming();
+  #state: WatchState = { kind: 'stepping' };
 
   constructor(context: DriverContext, name: string) {
     this.#context = context;
@@ -78,8 +55,8 @@ export class MirrorWatch {
 
   /** Call it when the topic has changed, so that a promotion or a failover does not wait for the slow interval. */
   onTopic(topic: TopicOfMirror): void {
-    if (this.#timer === undefined || this.#isQuick || !isUrgent(topic)) return;
-    this.#timer.cancel();
+    if (this.#state.kind !== 'waiting' || this.#state.pace === 'quick' || !isUrgent(topic)) return;
+    this.#state.timer.cancel();
     this.#schedule();
   }
 
@@ -88,17 +65,13 @@ export class MirrorWatch {
   }
 
   #schedule(): void {
-    if (this.#isClosed) return;
-    const topics = this.#topics();
-    this.#isQuick = topics.some(isUrgent);
-    const pauseMs = Math.max(
-      this.#isQuick ? quickSurveyMs : surveyMs,
-      partitionCount(topics) / partitionsPerMs,
-    );
-    this.#timer = this.#context.ports.timers.after(pauseMs, () => {
-      this.#timer = undefined;
+    if (this.#state.kind === 'closed') return;
+    const { pace, pauseMs } = pauseBeforeSurvey(this.#topics());
+    const timer = this.#context.ports.timers.after(pauseMs, () => {
+      this.#state = { kind: 'stepping' };
       void this.#step().then(() => this.#schedule());
     });
+    this.#state = { kind: 'waiting', timer, pace };
   }
 
   async #step(): Promise<void> {
@@ -106,32 +79,17 @@ export class MirrorWatch {
     if (!isActiveController()) {
       // If this node becomes the active controller again, its old answers must not count.
       this.#survey = undefined;
-      this.#holding = undefined;
+      this.#timing.forgetPromotion();
       return;
     }
     const reports = await this.survey(answerWaitMs);
     const image = metadata.image();
     const mirror = mirrorNamed(image, this.#name);
-    if (this.#isClosed || mirror === undefined || !isActiveController()) return;
+    if (this.#state.kind === 'closed' || mirror === undefined || !isActiveController()) return;
     const topics = this.#topics();
-    const heldMs = this.#watchPromotion(holdingTopics(topics), reports);
-    const now = ports.clock.monotonic();
-    const defersEpochs = now < this.#epochsDueAt;
-    const step = nextMirrorStep({ image, mirror, topics, reports, heldMs, defersEpochs });
-    if (step === undefined) return;
-    const ids = new Set(step.news.map(({ topicId }) => topicId));
-    const written = topics.filter(({ id }) => ids.has(id));
-    if (!defersEpochs) this.#epochsDueAt = now + partitionCount(written) * epochsPauseMs;
-    await this.#propose(step, topics);
-  }
-
-  /** Asks for the final offsets of groups once the records are complete. Returns the time for which the writes are held. */
-  #watchPromotion(held: readonly TopicOfMirror[], reports: MirrorReports): number {
-    const now = this.#context.ports.clock.monotonic();
-    const attempt = held[0]?.mirror.attempt ?? -1;
-    if (this.#holding?.attempt !== attempt) this.#holding = { attempt, since: now };
-    this.#survey!.finalOffsetsAttempt = areRecordsComplete(held, reports) ? attempt : -1;
-    return now - this.#holding.since;
+    this.#survey!.finalOffsetsAttempt = attemptForFinalOffsets(topics, reports);
+    const step = this.#timing.nextStep({ image, mirror, topics, reports }, ports.clock.monotonic());
+    if (step !== undefined) await this.#propose(step, topics);
   }
 
   async #propose(step: MirrorStep, before: readonly TopicOfMirror[]): Promise<void> {
@@ -178,7 +136,7 @@ export class MirrorWatch {
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    if (this.#state.kind === 'waiting') this.#state.timer.cancel();
+    this.#state = { kind: 'closed' };
   }
 }

@@ -1,6 +1,7 @@
 // The step of a pass that copies ACLs. After an error of the source cluster, it changes nothing.
 
 import { ApiError } from '../../../../client/errors.ts';
+import { assert } from '../../../../common/base/assert.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   decideAclAdoption,
@@ -9,7 +10,7 @@ import {
   decideMirroredAcls,
 } from '../rules/controller/sync/mirrored-acls.ts';
 import { mirrorSettingsOf } from '../rules/mirror-settings.ts';
-import { aclTagNote, planAcls, taggedAclId } from '../rules/sync/acl-plan.ts';
+import { aclTagNote, planAcls, taggedAclId, isDenial, isMadeBy } from '../rules/sync/acl-plan.ts';
 import type { SyncProblem } from '../rules/sync/source-topic.ts';
 import { mirrorProblem, sourceProblem } from '../source/source-problem.ts';
 import { readAcls, readReverseMirrors } from './source-reads.ts';
@@ -28,7 +29,7 @@ const aclProblem = (message: string): SyncProblem => ({
 
 const toCopyNone = 'To copy no ACLs, set acls.include to an empty value.';
 
-/** After a failback, the ACLs that this cluster had before follow the source too. */
+/** After a failback, the ACLs that this cluster had before follow the source too. Without `acls`, the adoption ends and takes none. */
 async function adoptAcls(pass: SyncPass, tag: string, acls: readonly CodedAcl[]): Promise<void> {
   const { mirror, origin, ports } = pass;
   const note = mirror.notes.get(adoptsAclsNote);
@@ -60,16 +61,19 @@ async function copyAcls(pass: SyncPass): Promise<SyncProblem[]> {
   const { mirror, origin, ports } = pass;
   const tag = mirror.notes.get(aclTagNote);
   if (tag === undefined) return [];
-  const acls = mirrorSettingsOf(mirror.settings).copiesAcls ? await readAcls(pass.source, mirror) : undefined;
-  // After a refusal, the plan of the failback has listed no ACL. So a right that is granted later must not delete any.
-  if (!(acls instanceof ApiError) || refusals.includes(acls.code))
-    await adoptAcls(pass, tag, Array.isArray(acls) ? acls : []);
-  if (acls === undefined) return [];
+  if (!mirrorSettingsOf(mirror.settings).copiesAcls) {
+    await adoptAcls(pass, tag, []);
+    return [];
+  }
+  const acls = await readAcls(pass.source, mirror);
   if (acls instanceof ApiError) {
+    // After a refusal, the plan of the failback has listed no ACL. So a right that is granted later must not delete any.
+    if (refusals.includes(acls.code)) await adoptAcls(pass, tag, []);
     // A source without an authorizer has no ACLs to copy.
     if (acls.code === errorCode.SECURITY_DISABLED) return [];
     return [aclProblem(`${sourceProblem(acls).message} ${toCopyNone}`)];
   }
+  await adoptAcls(pass, tag, acls);
   const image = pass.image();
   const config = pass.configs.brokerConfig(image);
   const input = { image, mirror, allowsWithoutAcl: config.allowEveryoneIfNoAclFound };
@@ -79,6 +83,9 @@ async function copyAcls(pass: SyncPass): Promise<SyncProblem[]> {
     const message = `The source cluster has ACLs, but this cluster has no authorizer, so every client may do everything. Set authorizer.class.name on the brokers. ${toCopyNone}`;
     return creations.length > 0 ? [aclProblem(message)] : [];
   }
+  assert(acls.length > 0 || removals.length === 0, 'an empty answer of the source removes no ACL');
+  assert(hasDenialsFirst(creations), 'denials are created first');
+  assert(hasDenialsFirst(removals.toReversed()), 'denials are removed last');
   const problems = [...notCopied];
   for (const page of pagesOf(creations, aclsPerCommand)) {
     const records = page.map((acl) => ({ ...acl, id: taggedAclId(tag, ports.random.uuid()) }));
@@ -86,8 +93,15 @@ async function copyAcls(pass: SyncPass): Promise<SyncProblem[]> {
     problems.push(...refused.map(({ message }) => message));
   }
   for (const page of pagesOf(removals, aclsPerCommand)) {
+    assert(
+      page.every((acl) => isMadeBy(mirror, acl)),
+      'a mirror removes only its own ACLs',
+    );
     const ids = page.map(({ id }) => id);
     await pass.propose((view) => decideMirroredAclRemoval(view, origin, ids));
   }
   return problems.slice(0, problemsMax).map(aclProblem);
 }
+
+const hasDenialsFirst = (acls: readonly CodedAcl[]): boolean =>
+  acls.every((acl, at) => at === 0 || !isDenial(acl) || isDenial(acls[at - 1]!));

@@ -23,17 +23,13 @@ import { resetProducerId } from '../../../core/partition/producer-id-ranges.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
-import type { SyncProblem } from '../rules/sync/source-topic.ts';
+import { lateOffsetsOf, type LateWriteTally } from '../rules/sync/late-write-tally.ts';
 
 interface SourcePartition {
   readonly topic: string;
   readonly index: number;
   readonly leaderId: number;
 }
-
-/** The offset after the last record that was copied. A partition that the source has got since the promotion has none. */
-const copiedEnd = ({ mirror }: TopicImage, index: number): number =>
-  mirror?.partitions[index]?.resetOffset ?? 0;
 
 async function partitionsAtSource(
   source: Cluster,
@@ -106,47 +102,25 @@ async function hasResetMarker(
   );
 }
 
-export class LateWrites {
-  /** By topic and partition, the offsets after the copied ones. They stay known while the source cluster does not answer. */
-  readonly #offsets = new Map<string, Map<number, number>>();
-  /** The topics that the source cluster has copied back. Its retention can remove the marker that shows this. */
-  readonly #copiedBack = new Set<string>();
-
-  /** Rejects with the errors of the client. */
-  async check(source: Cluster, promoted: ReadonlyMap<string, TopicImage>): Promise<void> {
-    const partitions = (await partitionsAtSource(source, promoted)).filter(({ leaderId }) => leaderId >= 0);
-    const probed = new Set<string>();
-    for (const [leaderId, own] of Map.groupBy(partitions, (partition) => partition.leaderId)) {
-      for (const partition of await endOffsets(source, leaderId, own)) {
-        const { topic, index, end } = partition;
-        const local = promoted.get(topic);
-        if (local === undefined || this.#copiedBack.has(topic)) continue;
-        const count = Math.max(0, end - copiedEnd(local, index));
-        if (count > 0 && !probed.has(topic)) {
-          probed.add(topic);
-          if (await hasResetMarker(source, local, partition)) this.#copiedBack.add(topic);
-        }
-        this.#offsets.set(topic, (this.#offsets.get(topic) ?? new Map<number, number>()).set(index, count));
+/** Adds its findings to `tally`. Rejects with the errors of the client. */
+export async function findLateWrites(
+  source: Cluster,
+  promoted: ReadonlyMap<string, TopicImage>,
+  tally: LateWriteTally,
+): Promise<void> {
+  const partitions = (await partitionsAtSource(source, promoted)).filter(({ leaderId }) => leaderId >= 0);
+  const probed = new Set<string>();
+  for (const [leaderId, own] of Map.groupBy(partitions, (partition) => partition.leaderId)) {
+    for (const partition of await endOffsets(source, leaderId, own)) {
+      const { topic, index, end } = partition;
+      const local = promoted.get(topic);
+      if (local === undefined || tally.isCopiedBack(topic)) continue;
+      const count = lateOffsetsOf(local, index, end);
+      if (count > 0 && !probed.has(topic)) {
+        probed.add(topic);
+        if (await hasResetMarker(source, local, partition)) tally.onCopiedBack(topic);
       }
+      tally.onCounted(topic, index, count);
     }
-  }
-
-  problems(promoted: ReadonlyMap<string, TopicImage>): SyncProblem[] {
-    const problems: SyncProblem[] = [];
-    for (const [topic, offsets] of this.#offsets) {
-      if (!promoted.has(topic)) {
-        this.#offsets.delete(topic);
-        this.#copiedBack.delete(topic);
-        continue;
-      }
-      const count = offsets.values().reduce((sum, one) => sum + one, 0);
-      if (count === 0 || this.#copiedBack.has(topic)) continue;
-      const [index] = offsets.entries().find(([, late]) => late > 0)!;
-      const from = copiedEnd(promoted.get(topic)!, index);
-      const rescue = `To rescue those of partition ${index}, pipe \`caudal consume ${topic} --partition ${index} --from offset:${from} --exit --read-committed --format json\` against the source cluster into \`caudal produce ${topic} --format json --keep-partition\` here. Other partitions have such records from their reset offset on.`;
-      const message = `The topic ${topic} has grown by ${count} offsets in the source cluster since its promotion. This cluster does not get these records. Move the producer that still writes there. ${rescue}`;
-      problems.push({ cause: 'source-still-written', topic, message });
-    }
-    return problems;
   }
 }

@@ -20,9 +20,10 @@ const tiering = 'remote.storage.enable';
 export class SettingsSync {
   /** By topic, its settings that are not copied, each with the reason. */
   readonly #notCopied = new Map<string, string[]>();
+  /** The index of the topic with which the next pass begins. */
   #position = 0;
 
-  /** `urgent` topics are read in any case. Returns one problem for each reason, because many topics share a setting. */
+  /** While a promotion waits, only its `urgent` topics are read. Returns one problem for each reason, because many topics share a setting. */
   async run(pass: SyncPass, topics: readonly string[], urgent: readonly string[]): Promise<SyncProblem[]> {
     const known = new Set(topics);
     for (const name of this.#notCopied.keys()) if (!known.has(name)) this.#notCopied.delete(name);

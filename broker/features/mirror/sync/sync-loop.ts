@@ -2,6 +2,7 @@
 // differs: topics and partitions, then settings, then ACLs. The loop keeps nothing that a new controller would need.
 
 import type { Cluster } from '../../../../client/cluster.ts';
+import { assert } from '../../../../common/base/assert.ts';
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { decideSourcePin } from '../rules/controller/sync/sync-origin.ts';
 import type { ConfigValues } from '../../../core/metadata/configs.ts';
@@ -14,29 +15,35 @@ import {
 import type { TopicImage } from '../../../core/metadata/topics.ts';
 import { mirrorSettingsOf } from '../rules/mirror-settings.ts';
 import { aclTagNote } from '../rules/sync/acl-plan.ts';
+import { LateWriteTally } from '../rules/sync/late-write-tally.ts';
 import type { SyncProblem } from '../rules/sync/source-topic.ts';
 import type { MirrorPhase } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { ProposalError } from '../../../host/controller/controller-gate.ts';
+import { pauseAfterPass } from '../rules/sync/sync-pause.ts';
 import type { MirrorSources } from '../source/mirror-sources.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import { syncAcls } from './acl-sync.ts';
-import { LateWrites } from './late-writes.ts';
+import { findLateWrites } from './late-writes.ts';
 import { SettingsSync } from './settings-sync.ts';
 import type { SyncEnvironment, SyncPass } from './sync-pass.ts';
 import { syncTopics } from './topic-sync.ts';
-import type { MirrorReports } from '../rules/control/mirror-reports.ts';
+import { type MirrorReports, type TopicOfMirror, topicsOfMirror } from '../rules/control/mirror-reports.ts';
 import { EndsAfterFolds } from './source-layouts.ts';
 
 export interface SyncLoopOptions extends SyncEnvironment {
   readonly sources: MirrorSources;
 }
 
-/** The pause after a pass that a promotion still waits for. Writes are held meanwhile. */
-const urgentPauseMs = 200;
-/** After a failed pass, a long `caudal.sync.interval.ms` must not delay the next attempt. */
-const retryPauseMsMax = 5_000;
-/** A long `caudal.sync.interval.ms` must not delay the steps of a fold. Its closed partitions are not fetched, and so report no change. */
-const foldPauseMsMax = 5_000;
+type SyncLoopState =
+  | { readonly kind: 'waiting'; readonly timer: TimerHandle }
+  | { readonly kind: 'running' }
+  /** A pass runs, but something has changed that it may have missed. The next one follows without a pause. */
+  | { readonly kind: 'hurried' }
+  | { readonly kind: 'closed' };
+
+/** A pass is interrupted if the controller does not take one of its commands. The problems of the pass before it then stay. */
+type PassEnd = readonly SyncProblem[] | 'interrupted';
+
 const loggedProblemsMax = 10;
 
 export class SyncLoop {
@@ -49,15 +56,12 @@ export class SyncLoop {
   readonly #settings = new SettingsSync();
   readonly #foldEnds = new EndsAfterFolds();
   #reports: MirrorReports | undefined;
-  readonly #lateWrites = new LateWrites();
+  readonly #lateWrites = new LateWriteTally();
   #source:
     | { readonly settings: ConfigValues; readonly cluster: Cluster; readonly usesIam: boolean }
     | undefined;
-  /** Undefined while a pass runs. */
-  #timer: TimerHandle | undefined;
-  #isHurried = false;
+  #state: SyncLoopState = { kind: 'running' };
   #isCheckingLateWrites = false;
-  #isClosed = false;
 
   constructor(options: SyncLoopOptions, name: string) {
     this.#options = options;
@@ -69,30 +73,33 @@ export class SyncLoop {
   hurry(): void {
     // A pass that still waits for the former address or login would delay the new settings.
     if (this.#source?.settings !== this.#mirror()?.settings) this.#disconnect();
-    if (this.#timer === undefined) this.#isHurried = true;
-    else this.#schedule(0);
+    if (this.#state.kind === 'waiting') this.#schedule(0);
+    else if (this.#state.kind === 'running') this.#state = { kind: 'hurried' };
   }
 
   /** A copy that waits for a pass must not wait for the interval. */
   onReports(reports: MirrorReports | undefined): void {
-    if (reports !== this.#reports && reports?.awaitsLayout === true && this.#timer !== undefined)
+    if (reports !== this.#reports && reports?.awaitsLayout === true && this.#state.kind === 'waiting')
       this.hurry();
     this.#reports = reports;
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    if (this.#state.kind === 'waiting') this.#state.timer.cancel();
+    this.#state = { kind: 'closed' };
     this.#disconnect();
   }
 
   #mirror(): MirrorImage | undefined {
-    return this.#isClosed ? undefined : mirrorNamed(this.#options.image(), this.#name);
+    return this.#state.kind === 'closed' ? undefined : mirrorNamed(this.#options.image(), this.#name);
+  }
+
+  #topics(): TopicOfMirror[] {
+    return topicsOfMirror(this.#options.image().topics.visibleByName.values(), this.#name);
   }
 
   #topicsIn(phase: MirrorPhase): TopicImage[] {
-    const topics = [...this.#options.image().topics.visibleByName.values()];
-    return topics.filter(({ mirror }) => mirror?.mirror === this.#name && mirror.phase === phase);
+    return this.#topics().filter(({ mirror }) => mirror.phase === phase);
   }
 
   #disconnect(): void {
@@ -101,33 +108,32 @@ export class SyncLoop {
   }
 
   #schedule(pauseMs: number): void {
-    this.#timer?.cancel();
-    this.#timer = this.#options.ports.timers.after(pauseMs, () => void this.#run());
+    if (this.#state.kind === 'waiting') this.#state.timer.cancel();
+    const timer = this.#options.ports.timers.after(pauseMs, () => {
+      assert(this.#state.kind === 'waiting', 'the sync of a mirror runs one pass at a time');
+      this.#state = { kind: 'running' };
+      void this.#run();
+    });
+    this.#state = { kind: 'waiting', timer };
   }
 
   async #run(): Promise<void> {
-    this.#timer = undefined;
-    this.#isHurried = false;
     const mirror = this.#mirror();
     if (mirror === undefined) return;
-    const problems = await this.#pass(mirror);
-    if (this.#isClosed) return;
+    const end = await this.#pass(mirror);
+    if (this.#state.kind === 'closed') return;
     const isOutdated = this.#mirror()?.settings !== mirror.settings;
-    if (problems !== undefined && !isOutdated) this.#report(problems);
-    const { syncIntervalMs } = mirrorSettingsOf(mirror.settings);
-    const isAwaited = this.#topicsIn('holding').some((topic) => topic.mirror!.attempt > this.syncedOffset);
-    let pauseMs =
-      this.#source === undefined || problems === undefined
-        ? Math.min(syncIntervalMs, retryPauseMsMax)
-        : syncIntervalMs;
-    if (this.#topicsIn('copying').some(({ mirror: state }) => state?.fold !== undefined))
-      pauseMs = Math.min(pauseMs, foldPauseMsMax);
-    if (isAwaited) pauseMs = Math.min(pauseMs, urgentPauseMs);
-    this.#schedule(this.#isHurried ? 0 : pauseMs);
+    if (end !== 'interrupted' && !isOutdated) this.#report(end);
+    const pauseMs = pauseAfterPass(this.#topics(), {
+      syncIntervalMs: mirrorSettingsOf(mirror.settings).syncIntervalMs,
+      // An error of the source cluster closes the connection.
+      hasFailed: end === 'interrupted' || this.#source === undefined,
+      syncedOffset: this.syncedOffset,
+    });
+    this.#schedule(this.#state.kind === 'hurried' ? 0 : pauseMs);
   }
 
-  /** Returns undefined if the controller has not taken a command. */
-  async #pass(mirror: MirrorImage): Promise<SyncProblem[] | undefined> {
+  async #pass(mirror: MirrorImage): Promise<PassEnd> {
     const promoted = new Map(this.#topicsIn('promoted').map((topic) => [topic.name, topic]));
     const isActive = isMirrorActive(mirror);
     if (!isActive && promoted.size === 0) {
@@ -141,7 +147,7 @@ export class SyncLoop {
       if (promoted.size > 0) void this.#checkLateWrites(source, promoted);
       return [...problems, ...this.#lateWrites.problems(promoted)];
     } catch (error) {
-      if (error instanceof ProposalError) return undefined;
+      if (error instanceof ProposalError) return 'interrupted';
       const problem = { ...sourceProblem(error), topic: '' };
       this.#disconnect();
       return [...(isActive ? [problem] : []), ...this.#lateWrites.problems(promoted)];
@@ -153,7 +159,7 @@ export class SyncLoop {
     if (this.#isCheckingLateWrites) return;
     this.#isCheckingLateWrites = true;
     try {
-      await this.#lateWrites.check(source, promoted);
+      await findLateWrites(source, promoted, this.#lateWrites);
     } catch (error) {
       const { message: reason } = sourceProblem(error);
       this.#options.ports.logger.debug('the source of promoted topics cannot be checked', {
@@ -171,11 +177,11 @@ export class SyncLoop {
     const usesIam = this.#options.sources.usesIam(mirror);
     const cluster = await this.#options.sources.open(mirror, 'sync');
     this.#source = { settings: mirror.settings, cluster, usesIam };
-    if (this.#isClosed) this.#disconnect();
+    if (this.#state.kind === 'closed') this.#disconnect();
     return cluster;
   }
 
-  /** Returns the mirror with the notes that a pass needs. Undefined if it has changed meanwhile. */
+  /** The first pass stores the source's cluster id and the tag for ACLs. Returns the mirror with both, unless it has changed meanwhile. */
   async #pinned(source: Cluster, mirror: MirrorImage): Promise<MirrorImage | undefined> {
     const hasNotes = ({ notes }: MirrorImage): boolean =>
       notes.has(sourceClusterIdNote) && notes.has(aclTagNote);

@@ -41,9 +41,9 @@ const reportsWaitMs = 500;
 export class SyncWorker implements MirrorWorker {
   readonly #options: SyncWorkerOptions;
   readonly #loops = new Map<string, SyncLoop>();
-  #wasActive = false;
+  /** As the last look has found it. Only the active controller has loops. */
+  #role: 'active' | 'inactive' | 'closed' = 'inactive';
   #timer: TimerHandle | undefined;
-  #isClosed = false;
 
   constructor(options: SyncWorkerOptions) {
     this.#options = options;
@@ -51,7 +51,7 @@ export class SyncWorker implements MirrorWorker {
   }
 
   onMetadata(delta: MetadataDelta): void {
-    if (this.#isClosed || !this.#wasActive) return;
+    if (this.#role !== 'active') return;
     for (const { type, name } of delta.configs.changedResources)
       if (type === mirrorSettingsResourceType || type === mirrorNotesResourceType) this.#follow(name);
     for (const [id, change] of delta.topics.changed) {
@@ -73,7 +73,7 @@ export class SyncWorker implements MirrorWorker {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#role = 'closed';
     this.#timer?.cancel();
     this.#closeLoops();
     this.#options.calls.close();
@@ -88,8 +88,8 @@ export class SyncWorker implements MirrorWorker {
     const { ports, image, isActiveController } = this.#options;
     const isActive = isActiveController();
     if (!isActive) this.#closeLoops();
-    else if (!this.#wasActive) for (const { name } of mirrorsIn(image())) this.#follow(name);
-    this.#wasActive = isActive;
+    else if (this.#role === 'inactive') for (const { name } of mirrorsIn(image())) this.#follow(name);
+    this.#role = isActive ? 'active' : 'inactive';
     for (const [name, loop] of this.#loops) loop.onReports(this.#options.driver.lastReports(name));
     this.#timer = ports.timers.after(roleCheckMs, () => this.#checkRole());
   }

@@ -1,4 +1,7 @@
 // The step of a pass that creates the selected topics of the source cluster here, and gives them the partitions of their sources.
+//
+// It lists the source's topics, and sorts them by `broker/features/mirror/rules/sync/topic-plan.ts`. Then it takes over an empty `_schemas`,
+// follows the layouts of the topics that it has, and creates the missing ones. The controller plans each command again on its own state.
 
 import { ApiError } from '../../../../client/errors.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
@@ -7,22 +10,15 @@ import type { LogFields } from '../../../../common/port/logger.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { decideMirroredTopics, type WantedMirroredTopic } from '../rules/controller/sync/mirrored-topics.ts';
 import { decideLeftOut } from '../rules/controller/sync/sync-origin.ts';
-import { partitionsPerRequestMax } from '../../../core/config/new-partitions.ts';
 import { leftOutNote, leftOutValue } from '../rules/sync/left-out-topics.ts';
 import type { SourceTopic, SyncProblem } from '../rules/sync/source-topic.ts';
-import {
-  expectedTopics,
-  followsSource,
-  missingPartitions,
-  nameConflict,
-  planTopic,
-} from '../rules/sync/topic-plan.ts';
+import { commandsOf, LayoutComparison } from '../rules/sync/topic-commands.ts';
+import { expectedTopics, missingPartitions, nameConflict, planTopic } from '../rules/sync/topic-plan.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import { readSettings, sourceTopicsIn } from './source-reads.ts';
 import { inTurns, type SyncPass } from './sync-pass.ts';
-import { needsBarrier } from '../rules/controller/sync/followed-layout.ts';
-import { MirrorReports, type TopicOfMirror } from '../rules/control/mirror-reports.ts';
-import { type LayoutPlan, needsProgress, planLayout } from '../rules/sync/layout-plan.ts';
+import { MirrorReports } from '../rules/control/mirror-reports.ts';
+import type { LayoutPlan } from '../rules/sync/layout-plan.ts';
 import { type EndsAfterFolds, readLayouts } from './source-layouts.ts';
 
 export interface TopicSyncResult {
@@ -41,8 +37,6 @@ interface TopicSteps {
   readonly takenOver: SourceTopic[];
   readonly problems: SyncProblem[];
 }
-
-const topicsPerCommand = 100;
 
 const nothingSelected: SyncProblem = {
   cause: 'topic-missing',
@@ -79,24 +73,6 @@ function* planSteps({ image, mirror }: SyncPass, listed: ListedTopics): Generato
     else if (step === 'take-over') steps.takenOver.push(topic);
   }
   return steps;
-}
-
-/** Splits topics into groups whose records fit into one batch of the metadata log. */
-function* commandsOf(topics: readonly SourceTopic[]): Generator<readonly SourceTopic[]> {
-  let group: SourceTopic[] = [];
-  let partitions = 0;
-  for (const topic of topics) {
-    const isFull =
-      group.length >= topicsPerCommand || partitions + topic.leaderEpochs.length > partitionsPerRequestMax;
-    if (isFull && group.length > 0) {
-      yield group;
-      group = [];
-      partitions = 0;
-    }
-    group.push(topic);
-    partitions += topic.leaderEpochs.length;
-  }
-  if (group.length > 0) yield group;
 }
 
 function store(
@@ -152,26 +128,12 @@ async function followTopics(
   topics: readonly SourceTopic[],
   foldEnds: EndsAfterFolds,
 ): Promise<{ readonly behind: string[]; readonly problems: SyncProblem[] }> {
-  const localOf = ({ name }: SourceTopic): TopicOfMirror | undefined => {
-    const topic = pass.image().topics.visibleByName.get(name);
-    return topic && followsSource(topic, pass.mirror.name) ? (topic as TopicOfMirror) : undefined;
-  };
-  const folded = topics.filter((source) => {
-    const local = localOf(source);
-    return local !== undefined && !local.mirror.layout.isLost && needsProgress(local, source);
-  });
+  const layouts = new LayoutComparison(pass.image, pass.mirror.name);
+  const folded = topics.filter((source) => layouts.needsProgress(source));
   const ends = await foldEnds.read(pass, folded);
   const reports = folded.length > 0 ? await pass.reports(pass.mirror.name) : new MirrorReports([]);
-  const planOf = (source: SourceTopic): LayoutPlan['kind'] => {
-    const local = localOf(source);
-    if (local === undefined || local.mirror.layout.isLost) return 'same';
-    const sourceEnds = ends.get(source.name);
-    const { kind } = planLayout(local, source, {
-      reports: sourceEnds ? reports.of(local) : [],
-      sourceEnds: sourceEnds ?? [],
-    });
-    return kind === 'same' && needsBarrier(local, local, source) ? 'change' : kind;
-  };
+  const planOf = (source: SourceTopic): LayoutPlan['kind'] =>
+    layouts.planOf(source, reports, ends.get(source.name));
   const problems: SyncProblem[] = [];
   const differing = topics.filter((source) => planOf(source) !== 'same');
   for (const group of commandsOf(differing.filter((source) => ['change', 'lost'].includes(planOf(source))))) {
@@ -181,9 +143,11 @@ async function followTopics(
     }));
     problems.push(...(await store(pass, wanted)));
   }
+  // The plans read the present metadata, so they now show what the commands have left to do.
   const behind = differing.filter((source) => planOf(source) !== 'same');
   for (const source of behind)
-    if (planOf(source) === 'lacks-partitions') problems.push(missingPartitions(localOf(source)!, source));
+    if (planOf(source) === 'lacks-partitions')
+      problems.push(missingPartitions(layouts.localOf(source)!, source));
   return { behind: behind.map(({ name }) => name), problems };
 }
 

@@ -6,6 +6,7 @@
 // - The mirror has looked for new partitions at the source cluster since the writes are held.
 // - No topic has a blocker.
 
+import { assert } from '../../../../../common/base/assert.ts';
 import type { TopicId } from '../../../../../common/base/brand.ts';
 import type { SurveyMirrorResponsePartition } from '../../../../../common/protocol/generated/survey-mirror.ts';
 import { isMirrorFailure } from '../../../../../common/protocol/mirror/mirror-problem.ts';
@@ -55,8 +56,14 @@ const areAtFinalEnd = (topics: readonly TopicOfMirror[], reports: MirrorReports)
   topics.every((topic) => reports.of(topic).every((report) => report?.isAtFinalEnd === true));
 
 /** True when the topics have all partitions and records of the source cluster, so that no offset of a group can be beyond them. */
-export const areRecordsComplete = (held: readonly TopicOfMirror[], reports: MirrorReports): boolean =>
+const areRecordsComplete = (held: readonly TopicOfMirror[], reports: MirrorReports): boolean =>
   held.every(({ mirror }) => reports.syncedOffset >= mirror.attempt) && areAtFinalEnd(held, reports);
+
+/** Returns the attempt of the promotion whose groups may get their final offsets now, or -1. The next survey tells it to the coordinators. */
+export function attemptForFinalOffsets(topics: readonly TopicOfMirror[], reports: MirrorReports): number {
+  const held = holdingTopics(topics);
+  return held.length > 0 && areRecordsComplete(held, reports) ? held[0]!.mirror.attempt : -1;
+}
 
 /** True in the phases in which leaders have written the reset marker, or are about to. */
 export const hasReset = ({ mirror: { phase } }: TopicOfMirror): boolean =>
@@ -108,6 +115,10 @@ function promotionEnd(input: StepInput): PromotionEnd | undefined {
   if (final.length > 0) return { kind: 'abandon', attempt, problem: summaryOf(final) };
   const pending = blockers.length > 0 ? summaryOf(blockers) : pendingWork(input, held, attempt);
   if (pending === undefined) {
+    assert(
+      areAtFinalEnd(held, input.reports),
+      'a promotion is committed only with all records of the source',
+    );
     const epochs = held.map(({ id, partitions }) => [id, partitions.map((one) => one.leaderEpoch)] as const);
     return { kind: 'commit', attempt, leaderEpochs: new Map(epochs) };
   }

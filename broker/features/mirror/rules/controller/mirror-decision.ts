@@ -1,5 +1,6 @@
 // The types and records that the decisions for mirrors share.
 
+import { assert } from '../../../../../common/base/assert.ts';
 import type { WallMs } from '../../../../../common/base/brand.ts';
 import type { Decision } from '../../../../../common/base/machine.ts';
 import { errorCode, type ErrorName } from '../../../../../common/protocol/error-codes.ts';
@@ -53,12 +54,32 @@ export function stateRecord(topic: TopicOfMirror, mirror?: TopicMirror): Metadat
   return recordOfTopic(mirror === undefined ? plain : { ...plain, mirror }, topic.partitions.length);
 }
 
+const nextPhases: Readonly<Record<MirrorPhase, readonly MirrorPhase[]>> = {
+  copying: ['paused', 'holding', 'stopping'],
+  paused: ['copying', 'stopping'],
+  holding: ['promoting', 'copying', 'stopping'],
+  promoting: ['promoted'],
+  promoted: [],
+  stopping: ['stopped'],
+  stopped: [],
+  // A failback gives the topic a new state, which begins in this phase.
+  cutting: ['cutting', 'copying', 'stopping'],
+};
+
 /** Each phase is a new attempt, so that no report of an earlier phase counts for it. */
-export const inPhase = (
+export function inPhase(
   mirror: TopicMirror,
   phase: MirrorPhase,
   { nextOffset, now }: MirrorMoment,
-): TopicMirror => ({ ...mirror, phase, attempt: nextOffset, changedAtMs: now });
+): TopicMirror {
+  assert(nextPhases[mirror.phase].includes(phase), `the phase ${phase} cannot follow ${mirror.phase}`);
+  if (phase === 'promoted' || phase === 'stopped')
+    assert(
+      mirror.partitions.every(({ resetOffset }) => resetOffset >= 0),
+      'a topic leaves its mirror only with a reset marker in each partition',
+    );
+  return { ...mirror, phase, attempt: nextOffset, changedAtMs: now };
+}
 
 /** `halt` is null for a mirror that copies. Returns no record if nothing changes. */
 export const haltRecords = (

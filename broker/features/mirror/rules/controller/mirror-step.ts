@@ -16,7 +16,7 @@ import { hasReset, holdingTopics, type MirrorStep, type PromotionEnd } from '../
 import { epochRecord } from './cut/epoch-record.ts';
 import { inPhase, type MirrorMoment, stateRecord } from './mirror-decision.ts';
 import { endRecords } from './mirror-phases.ts';
-import { isMirrored } from '../../../../core/metadata/feature-records/topic-mirror.ts';
+import { isMirrored, isWritable } from '../../../../core/metadata/feature-records/topic-mirror.ts';
 import { withOwnFold } from './sync/followed-layout.ts';
 
 /** Each change writes the whole state of a topic again, and one decision may do that for all topics. These limits keep that batch small. */
@@ -35,11 +35,21 @@ export function decideMirrorStep(moment: MirrorMoment, step: MirrorStep): Decisi
     const state = afterPromotion(withNews(topic, news.get(topic.id) ?? [], moment), promotion, moment);
     if (state === topic.mirror) return [];
     const changed = { ...topic, mirror: state };
+    assertOneWriter(topic, changed);
     const next = isMirrored(topic) ? withOwnFold(changed, moment.now) : changed;
     return [stateRecord(next, next.mirror), ...lossesBelowCuts(topic, state, moment)];
   });
   const end = promotion?.kind === 'commit' ? endRecords(mirror, all, held) : [];
   return { records: [...records, ...end], response: undefined };
+}
+
+function assertOneWriter(before: TopicOfMirror, after: TopicOfMirror): void {
+  for (const index of before.partitions.keys()) {
+    if (isWritable(before, index))
+      assert(isWritable(after, index), 'no step takes a partition from its clients');
+    else if (isWritable(after, index))
+      assert(hasReset(before), 'clients get a partition only after its promotion or failover is decided');
+  }
 }
 
 /** A cut may have emptied a log. If a failover comes before the copy has reached the cut again, the groups at the cut are beyond the log. */

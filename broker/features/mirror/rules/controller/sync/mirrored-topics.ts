@@ -23,8 +23,9 @@ import {
   ownedTopicConfig,
   schemasTopicName,
 } from '../../../../../core/metadata/feature-records/schemas-topic.ts';
-import { recordOfTopic, type TopicImage } from '../../../../../core/metadata/topics.ts';
+import { recordOfTopic, type TopicImage, storedTopic } from '../../../../../core/metadata/topics.ts';
 import { firstUnusedEpoch } from '../../../../../core/metadata/feature-records/restore-state.ts';
+import { hasReset } from '../../control/next-step.ts';
 import { firstMirroredEpoch } from '../../sync/first-epoch.ts';
 import {
   defaultSettings,
@@ -193,6 +194,10 @@ function createTopic(
   if (refused !== undefined) return refused;
   const keepsId = !newIds.has(source.topicId) && mayKeepTopicId(image, source);
   const id = keepsId ? source.topicId : wanted.randomId;
+  assert(
+    !keepsId || storedTopic(image.topics, id) === undefined,
+    'a mirrored topic takes no id that is in use',
+  );
   names.take(name);
   newIds.add(id);
   const empty = {
@@ -225,6 +230,7 @@ function layoutRecords(
   const after = { ...kept, partitions: [...kept.partitions, ...added], mirror: state };
   const hasBarrier = needsBarrier(before, after, source);
   if (plan === undefined && !hasBarrier) return [];
+  assert(!hasReset(before), 'a topic takes no layout of its source after its promotion or failover');
   const layout = hasBarrier ? { ...state.layout, barrierMs: source.barrier!.sinceMs } : state.layout;
   return [
     recordOfTopic({ ...after, mirror: { ...state, layout } }, kept.partitions.length),
