@@ -48,7 +48,7 @@ export async function choosePoint(run: RestoreRun, origin: string): Promise<Chos
 }
 
 /**
- * Resolves the origin `auto` for a node that starts, and returns other sources unchanged. A node that has a cluster id
+ * Resolves the origin `auto` for a node that starts, and returns other values unchanged. A node that has a cluster id
  * in its settings prefers that cluster. Resolves to undefined if the bucket has no restore point, so that the node may
  * found an empty cluster.
  */

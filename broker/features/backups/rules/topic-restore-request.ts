@@ -105,8 +105,8 @@ function orderError(view: ControllerView, command: RestoreTopicCommand): ApiErro
   const { name, source, voterIds } = command;
   if (configs.brokerConfig(image).caudalRemoteUrl === '')
     return apiError('INVALID_REQUEST', 'A restore needs a bucket: set caudal.remote.url.');
-  const sourceProblem = topicNameProblem(source);
-  if (sourceProblem !== undefined) return apiError('INVALID_TOPIC_EXCEPTION', sourceProblem);
+  const originProblem = topicNameProblem(source);
+  if (originProblem !== undefined) return apiError('INVALID_TOPIC_EXCEPTION', originProblem);
   if (isInternalTopic(source) || isInternalTopic(name))
     return apiError('INVALID_REQUEST', 'Internal topics come back only with the whole cluster.');
   if (JSON.stringify(orderOf(command)).length > orderLengthMax)
