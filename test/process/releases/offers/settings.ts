@@ -71,8 +71,11 @@ type SettingKind = readonly [
 
 /** The kinds that came with release 0.2.0. Their samples are checked by the definition alone, because most need other settings. */
 async function laterKinds(root: string, tables: typeof tablesModule): Promise<readonly SettingKind[]> {
-  const file = join(root, 'broker/core/config/tables/mirror-settings-table.ts');
-  if (!existsSync(file)) return [];
+  // Earlier releases have the table in the second folder.
+  const file = ['config/tables', 'mirror']
+    .map((folder) => join(root, 'broker/core', folder, 'mirror-settings-table.ts'))
+    .find((path) => existsSync(path));
+  if (file === undefined) return [];
   const { mirrorSettingDefinitions } = (await import(file)) as typeof mirrorModule;
   const values = (await import(join(root, 'broker/core/config/config-value.ts'))) as typeof valueModule;
   const byKind = { mirror: mirrorSettingDefinitions, subscription: tables.subscriptionConfigs };
