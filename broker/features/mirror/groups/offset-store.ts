@@ -17,7 +17,7 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import { startOffsetsOf, type SummaryDependencies } from '../../share-groups/group/start-offsets.ts';
-import type { StateWorker } from '../../share-groups/group/state-worker.ts';
+import { type StateWorker, resetErrorCode } from '../../share-groups/group/state-worker.ts';
 
 export interface OffsetStoreDependencies extends SummaryDependencies {
   readonly groups: Pick<CoordinatorHost, 'ask' | 'machineOf' | 'shards' | 'partitionOf'>;
@@ -144,14 +144,12 @@ export class OffsetStore {
       .filter(({ partitions }) => partitions.length > 0);
     if (changes.length === 0) return { hasChanged: false, capped };
     this.#beginWrite(pass, groupId);
-    const results = await stateWorker.reset(groupId, changes, { isCopy: true });
+    const outcome = await stateWorker.reset(groupId, changes, { isCopy: true });
     // A pass that began during the reset may have compared with the old start offsets.
     this.#overtakeOthers(pass, groupId);
-    const failure = Array.isArray(results)
-      ? results.flat().find((one) => one.errorCode !== errorCode.NONE)
-      : results;
-    if (failure?.errorCode === errorCode.NON_EMPTY_GROUP)
+    const code = resetErrorCode(outcome);
+    if (code === errorCode.NON_EMPTY_GROUP)
       return notStored('The start offsets of a share group can be copied only while it has no members here.');
-    return failure === undefined ? { hasChanged: true, capped } : refused(failure.errorCode);
+    return code === errorCode.NONE ? { hasChanged: true, capped } : refused(code);
   }
 }

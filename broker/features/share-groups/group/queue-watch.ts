@@ -38,8 +38,8 @@ const timeoutMs = 10_000;
 
 export class QueueWatch {
   readonly #options: QueueWatchOptions;
-  #isRunning = false;
-  #isStopped = false;
+  /** `watching` includes the pause between two rounds. */
+  #phase: 'idle' | 'watching' | 'stopped' = 'idle';
   #timer: TimerHandle | undefined;
   /** Number of partitions that their leader did not describe in the last round. */
   unmeasured = 0;
@@ -50,11 +50,13 @@ export class QueueWatch {
 
   /** Begins the rounds, which go on while this broker coordinates a share group. */
   start(): void {
-    if (!this.#isRunning && !this.#isStopped) void this.#round();
+    if (this.#phase !== 'idle') return;
+    this.#phase = 'watching';
+    void this.#round();
   }
 
   stop(): void {
-    this.#isStopped = true;
+    this.#phase = 'stopped';
     this.#timer?.cancel();
     this.#options.peers?.close();
   }
@@ -62,17 +64,17 @@ export class QueueWatch {
   async #round(): Promise<void> {
     const { groups, timers } = this.#options;
     const all = [...groups.shards()].flatMap(({ machine }) => [...(machine?.shareGroups() ?? [])]);
-    this.#isRunning = all.length > 0;
     // Leaders that have failed to respond are skipped for the rest of the round. Otherwise each group would wait for the timeout
     // again.
     const silent = new Set<BrokerId>();
     let unmeasured = 0;
     for (const group of all) {
       unmeasured += await this.#describe(group, silent);
-      if (this.#isStopped) return;
+      if (this.#phase === 'stopped') return;
     }
     this.unmeasured = unmeasured;
-    if (this.#isRunning) this.#timer = timers.after(pauseMs, () => void this.#round());
+    if (all.length === 0) this.#phase = 'idle';
+    else this.#timer = timers.after(pauseMs, () => void this.#round());
   }
 
   /** Returns the number of partitions without a description. */

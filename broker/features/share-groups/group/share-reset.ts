@@ -16,7 +16,8 @@ import { listedCount } from '../../../core/metadata/feature-records/fold.ts';
 import { sharedTopics } from '../../../host/coordinator/committed-topics.ts';
 import { offsetIn, resetTargets, type TargetDependencies } from '../../../host/coordinator/reset-targets.ts';
 import { startOffsetsOf, type SummaryDependencies } from './start-offsets.ts';
-import type { StateWorker } from './state-worker.ts';
+import { type StateWorker, resetErrorCode } from './state-worker.ts';
+import { indexesOf } from '../rules/group/work-report.ts';
 
 export interface ShareResetDependencies extends TargetDependencies, SummaryDependencies {
   readonly stateWorker: Pick<StateWorker, 'reset'>;
@@ -46,9 +47,8 @@ export async function resetShareGroup(
   const { dryRun, id } = request;
   if (!dryRun && id !== undefined && id === group.topics.lastResetId) {
     // The id in memory may not be committed yet. So the response goes through the worker, which waits for that commit.
-    const result = await stateWorker.reset(groupId, [], { resetId: id });
-    const isDone = !Array.isArray(result) && result.errorCode === errorCode.NONE;
-    return isDone ? alreadyDone : refusalOf(groupId, errorCode.COORDINATOR_NOT_AVAILABLE);
+    const { kind } = await stateWorker.reset(groupId, [], { resetId: id });
+    return kind === 'repeated' ? alreadyDone : refusalOf(groupId, errorCode.COORDINATOR_NOT_AVAILABLE);
   }
   if (!dryRun && group.members.size > 0) return refusalOf(groupId, errorCode.NON_EMPTY_GROUP);
   // A request that names no topics resets those for which the group has state.
@@ -65,11 +65,7 @@ export async function resetShareGroup(
     Map.groupBy(targets, ({ topic }) => topic.id),
     ([topicId, partitions]) => ({ topicId, partitions }),
   );
-  const places = wanted.map(({ topicId, partitions }) => ({
-    topicId,
-    partitions: partitions.map(({ partition }) => partition),
-  }));
-  const before = await startOffsetsOf(dependencies, groupId, partitionsOf(places));
+  const before = await startOffsetsOf(dependencies, groupId, partitionsOf(wanted.map(indexesOf)));
   if (before === undefined) return refusalOf(groupId, errorCode.COORDINATOR_NOT_AVAILABLE);
   const offsets = targets.map(({ topic, partition, startOffset: to, wanted: asked }) => {
     const from = before.get(topic.id)!.get(partition)!;
@@ -82,9 +78,8 @@ export async function resetShareGroup(
     };
   });
   if (dryRun) return { dryRun, fencedMembers: 0, offsets };
-  const results = await stateWorker.reset(groupId, wanted, { resetId: id });
-  if (!Array.isArray(results))
-    return results.errorCode === errorCode.NONE ? alreadyDone : refusalOf(groupId, results.errorCode);
-  const failed = results.flat().find((result) => result.errorCode !== errorCode.NONE);
-  return failed === undefined ? { dryRun, fencedMembers: 0, offsets } : refusalOf(groupId, failed.errorCode);
+  const outcome = await stateWorker.reset(groupId, wanted, { resetId: id });
+  if (outcome.kind === 'repeated') return alreadyDone;
+  const code = resetErrorCode(outcome);
+  return code === errorCode.NONE ? { dryRun, fencedMembers: 0, offsets } : refusalOf(groupId, code);
 }

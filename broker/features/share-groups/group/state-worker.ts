@@ -9,19 +9,19 @@
 // resolves when the result is committed. `isWanted` tells a call to a share coordinator whether to retry.
 
 import { assert } from '../../../../common/base/assert.ts';
-import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import { sleep, type Timers } from '../../../../common/port/timers.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import { partitionsOf } from '../../../core/group/consumer/partitions.ts';
-import type { StartOffsets, StateWork } from '../rules/group/share-state-work.ts';
+import type { StartOffsets } from '../rules/group/share-state-work.ts';
 import { hasStateWork } from '../rules/group/share-topics.ts';
 import type { SharePartitionKey, StateResult } from '../rules/state/share-state.ts';
 import { deletedEpochField } from '../rules/state/state-tags.ts';
 import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import type { IsWanted, ShareStates } from '../share-states.ts';
+import { indexesOf, isDone, reportOf, type StateJob } from '../rules/group/work-report.ts';
 
 export interface StateWorkerDependencies {
   readonly groups: Pick<CoordinatorHost, 'ask' | 'machineOf'>;
@@ -31,12 +31,27 @@ export interface StateWorkerDependencies {
   readonly logger: Logger;
 }
 
+export type ShareResetOutcome =
+  /** The last complete reset had the same `resetId`, and is committed. Nothing has changed. */
+  | { readonly kind: 'repeated' }
+  /** The error concerns the whole group. */
+  | { readonly kind: 'refused'; readonly refusal: { readonly errorCode: number; readonly message?: string } }
+  /** The results by topic and partition. Each partition may have failed. */
+  | { readonly kind: 'tried'; readonly results: readonly (readonly StateResult[])[] };
+
+/** Returns the code of the first error, or NONE. */
+export function resetErrorCode(outcome: ShareResetOutcome): number {
+  if (outcome.kind === 'repeated') return errorCode.NONE;
+  return outcome.kind === 'refused' ? outcome.refusal.errorCode : firstErrorCode(outcome.results.flat());
+}
+
+const firstErrorCode = (results: readonly StateResult[]): number =>
+  results.find((result) => !isDone(result))?.errorCode ?? errorCode.NONE;
+
 /** A job gives up after this time, so that the next one of its group can run. */
 const jobMs = 5_000;
 const retryMs = 100;
 const retryMsMax = 5_000;
-
-const isDone = ({ errorCode: code }: StateResult): boolean => code === errorCode.NONE;
 
 export class StateWorker {
   readonly #dependencies: StateWorkerDependencies;
@@ -106,64 +121,56 @@ export class StateWorker {
     return this.#enqueue(groupId, async (isWanted) => {
       const work = await groups.ask(groupId, 'shareWork', groupId);
       if (work instanceof CoordinatorRefusal) return work.errorCode;
-      const results = await this.#run(groupId, work, isWanted, 'whole topics');
+      const results = await this.#run(groupId, { ...work, kind: 'requested' }, isWanted);
       if (results instanceof CoordinatorRefusal) return results.errorCode;
-      return results.flat().find((result) => !isDone(result))?.errorCode ?? errorCode.NONE;
+      return firstErrorCode(results.flat());
     });
   }
 
-  /**
-   * Sets new start offsets. Resolves to the results by topic and partition, or to one error code for the whole group. That code
-   * is NONE if the last complete reset already had the id `resetId`, and that id is committed. Nothing changes then.
-   */
+  /** Sets new start offsets. `isCopy` is true if they come from the source cluster of a mirror. */
   reset(
     groupId: string,
     initializing: readonly StartOffsets[],
     { resetId, isCopy }: { readonly resetId?: string | undefined; readonly isCopy?: boolean } = {},
-  ): Promise<StateResult[][] | { readonly errorCode: number; readonly message?: string }> {
+  ): Promise<ShareResetOutcome> {
     const partitions = partitionsOf(initializing.map(indexesOf));
-    return this.#enqueue(groupId, async (isWanted) => {
+    return this.#enqueue<ShareResetOutcome>(groupId, async (isWanted) => {
       const { groups } = this.#dependencies;
       if (resetId !== undefined) {
         // The machine may have the id of a reset whose commit has timed out. The response of a command waits for that commit.
         const lastResetId = await groups.ask(groupId, 'lastShareReset', groupId);
-        if (lastResetId instanceof CoordinatorRefusal) return lastResetId;
-        if (lastResetId === resetId) return { errorCode: errorCode.NONE };
+        if (lastResetId instanceof CoordinatorRefusal) return { kind: 'refused', refusal: lastResetId };
+        if (lastResetId === resetId) return { kind: 'repeated' };
       }
       // Joins are refused from here on. The machine decides at once, and a member could otherwise join while the response waits
       // for its commit.
       if ((groups.machineOf(groupId)?.anyGroup(groupId)?.members.size ?? 0) === 0)
         this.#resetting.add(groupId);
       const stateEpoch = await groups.ask(groupId, 'resetShares', { groupId, partitions, isCopy });
-      if (typeof stateEpoch === 'number') this.#resetting.add(groupId);
-      const results =
-        typeof stateEpoch === 'number'
-          ? await this.#run(
-              groupId,
-              { stateEpoch, initializing, deleting: [], resetId },
-              isWanted,
-              'partitions',
-            )
-          : stateEpoch;
+      if (typeof stateEpoch !== 'number') {
+        this.#resetting.delete(groupId);
+        return { kind: 'refused', refusal: stateEpoch };
+      }
+      this.#resetting.add(groupId);
+      const job: StateJob = { kind: 'reset', stateEpoch, initializing, deleting: [], resetId };
+      const results = await this.#run(groupId, job, isWanted);
       this.#resetting.delete(groupId);
-      return results;
+      return results instanceof CoordinatorRefusal
+        ? { kind: 'refused', refusal: results }
+        : { kind: 'tried', results };
     });
   }
 
   /**
    * Calls the share coordinators, and reports to the group machine what has succeeded. Resolves to the results by topic and
    * partition.
-   *
-   * With `reported` set to 'whole topics', a topic is reported only if all its partitions have succeeded. Otherwise the failed
-   * ones would later count as new partitions of a known topic, and start at their first record instead of by
-   * `share.auto.offset.reset`.
    */
   async #run(
     groupId: string,
-    { stateEpoch, initializing, deleting, resetId }: StateWork & { readonly resetId?: string | undefined },
+    job: StateJob,
     isWanted: IsWanted,
-    reported: 'whole topics' | 'partitions',
   ): Promise<StateResult[][] | CoordinatorRefusal> {
+    const { stateEpoch, initializing, deleting } = job;
     const { groups, shareStates } = this.#dependencies;
     const machine = groups.machineOf(groupId);
     if (machine === undefined) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
@@ -195,26 +202,11 @@ export class StateWorker {
       ),
     ]);
     if (groups.machineOf(groupId) !== machine) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
-    const initialized = initializing.map(indexesOf).map(({ topicId, partitions }, at) => {
-      const isWhole = reported === 'partitions' || results[at]!.every(isDone);
-      return {
-        topicId,
-        partitions: partitions.filter((_, index) => isWhole && isDone(results[at]![index]!)),
-      };
-    });
-    const deleted = deleting.filter((_, at) => results[initializing.length + at]!.every(isDone));
     const refusal = await groups.ask(groupId, 'shareWorkDone', {
       groupId,
-      initialized: partitionsOf(initialized),
-      deleted: new Set(deleted.map(({ topicId }) => topicId)),
       fencingEpoch,
-      resetId: results.length > 0 && results.flat().every(isDone) ? resetId : undefined,
+      ...reportOf(job, results),
     });
     return refusal instanceof CoordinatorRefusal ? refusal : results;
   }
 }
-
-const indexesOf = ({ topicId, partitions }: StartOffsets): { topicId: TopicId; partitions: number[] } => ({
-  topicId,
-  partitions: partitions.map(({ partition }) => partition),
-});

@@ -51,7 +51,7 @@ export const letterBatchBytesMax = ({ config }: HostedTopic): number =>
 export interface LetterBatch {
   readonly topic: HostedTopic;
   /** The partition of the original records. It selects the partition of the dead-letter topic. */
-  readonly sourcePartition: number;
+  readonly originalPartition: number;
   readonly bytes: Uint8Array;
   /** True if each dead letter has a key. A compacted topic takes no record without one. */
   readonly hasAllKeys: boolean;
@@ -60,12 +60,12 @@ export interface LetterBatch {
 /** Resolves with undefined when the batch is committed, or else with the reason for the failure. */
 export async function appendLetters(
   dependencies: ShareLeaderDependencies,
-  { topic, sourcePartition, bytes, hasAllKeys }: LetterBatch,
+  { topic, originalPartition, bytes, hasAllKeys }: LetterBatch,
 ): Promise<string | undefined> {
   const { replicas, peers } = dependencies;
   if (bytes.length > letterBatchBytesMax(topic)) return errorName(errorCode.MESSAGE_TOO_LARGE);
   // `writableCount` leaves out partitions that take no new records, because the partition count is being reduced.
-  const index = sourcePartition % writableCount(topic.image);
+  const index = originalPartition % writableCount(topic.image);
   if (!isWritable(topic.image, index)) return 'only its mirror writes to the topic';
   const leader = replicas.leaderOf(topic, index);
   if (!('errorCode' in leader)) {

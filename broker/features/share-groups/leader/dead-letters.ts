@@ -55,6 +55,11 @@ interface NextLetters {
   readonly withheld: number[];
 }
 
+type LetterPhase =
+  | { readonly kind: 'idle' | 'writing' | 'closed' }
+  /** The last write has failed. */
+  | { readonly kind: 'backing-off'; readonly timer: TimerHandle };
+
 const noContent: RecordContent = { key: null, value: null };
 const retryMs = { first: 100, max: 5_000 } as const;
 /** Upper bound of the bytes that the length and delta fields of a record and its seven headers take. */
@@ -66,9 +71,7 @@ const bytesOf = ({ key, value }: RecordContent): number => (key?.length ?? 0) + 
 
 export class DeadLetters {
   readonly #options: DeadLettersOptions;
-  #isWriting = false;
-  #isClosed = false;
-  #retry: TimerHandle | undefined;
+  #phase: LetterPhase = { kind: 'idle' };
   /** Number of failed writes in a row. Each doubles the back-off. */
   #failures = 0;
   #warnedAtMs = -Infinity;
@@ -79,12 +82,17 @@ export class DeadLetters {
     this.#options = options;
   }
 
+  get #isClosed(): boolean {
+    return this.#phase.kind === 'closed';
+  }
+
   /** Writes the next dead letters, unless a write is in flight or has just failed. */
   advance(settings: DeadLetterSettings | undefined): void {
     const { tracker } = this.#options;
-    if (tracker.dead.length === 0 || this.#isWriting || this.#isClosed) return;
+    const { kind } = this.#phase;
+    if (tracker.dead.length === 0 || kind === 'writing' || kind === 'closed') return;
     if (settings !== undefined) {
-      if (this.#retry === undefined) void this.#write(settings);
+      if (kind === 'idle') void this.#write(settings);
       return;
     }
     // The group no longer wants dead letters.
@@ -94,11 +102,11 @@ export class DeadLetters {
 
   async #write(settings: DeadLetterSettings): Promise<void> {
     const { dependencies, groupId, tracker, log, counts, onChange } = this.#options;
-    this.#isWriting = true;
+    this.#phase = { kind: 'writing' };
     const result = await this.#send(settings);
-    this.#isWriting = false;
     if (this.#isClosed) return;
     if (typeof result === 'number') {
+      this.#phase = { kind: 'idle' };
       this.#failures = 0;
       this.problem = undefined;
       tracker.archive(result);
@@ -118,10 +126,11 @@ export class DeadLetters {
     this.problem = result;
     const backoffMs = Math.min(retryMs.first * 2 ** this.#failures, retryMs.max);
     this.#failures++;
-    this.#retry = dependencies.timers.after(backoffMs, () => {
-      this.#retry = undefined;
+    const timer = dependencies.timers.after(backoffMs, () => {
+      this.#phase = { kind: 'idle' };
       onChange();
     });
+    this.#phase = { kind: 'backing-off', timer };
   }
 
   /** Returns the number of records whose dead letters are committed or withheld, or the reason why there are none. */
@@ -163,7 +172,7 @@ export class DeadLetters {
     const bytes = encodeBatch(letters);
     setBatchCrc(bytes, 0, dependencies.crc32c(bytes, crcStart, bytes.length));
     const hasAllKeys = letters.every(({ key }) => key !== null);
-    const batch = { topic, sourcePartition: log.leader.partition, bytes, hasAllKeys };
+    const batch = { topic, originalPartition: log.leader.partition, bytes, hasAllKeys };
     return appendLetters(dependencies, batch);
   }
 
@@ -242,7 +251,7 @@ export class DeadLetters {
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#retry?.cancel();
+    if (this.#phase.kind === 'backing-off') this.#phase.timer.cancel();
+    this.#phase = { kind: 'closed' };
   }
 }

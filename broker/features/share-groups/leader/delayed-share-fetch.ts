@@ -32,7 +32,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
   readonly #budget: FetchBudget;
   readonly #results = new Map<SharePartitionLeader, FetchedRecords>();
   /** For each result, the driver that holds its locks. */
-  readonly #sources = new Map<SharePartitionLeader, DeliveryDriver>();
+  readonly #drivers = new Map<SharePartitionLeader, DeliveryDriver>();
   /** The partitions that may have new records since the last attempt. */
   #changed: Set<SharePartitionLeader>;
   /** True when the fetch must respond after one more attempt, even without records. */
@@ -72,7 +72,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
     for (const partition of this.#partitions) partition.waiters.delete(this);
     if (this.#deadlineSlot !== undefined) deadlines.remove(this, this.#deadlineSlot);
     // A driver may have been closed while the fetch read another partition. Its locks are gone, so its records must not be sent.
-    for (const [partition, driver] of this.#sources) {
+    for (const [partition, driver] of this.#drivers) {
       if (!driver.isClosed) continue;
       releaseChunks(this.#results.get(partition)!.chunks);
       this.#results.delete(partition);
@@ -108,7 +108,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
       if (fetched.claim.size === 0 && !fetched.hasFailed) continue;
       budget.records -= fetched.claim.size;
       this.#results.set(partition, fetched);
-      this.#sources.set(partition, driver);
+      this.#drivers.set(partition, driver);
     }
   }
 

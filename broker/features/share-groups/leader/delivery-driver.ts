@@ -11,7 +11,11 @@ import { releaseChunks } from '../../../../common/base/chunk.ts';
 import { assert } from '../../../../common/base/assert.ts';
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type { AcknowledgementBatch } from '../rules/partition/acknowledgements.ts';
-import { type DeliveryCounts, DeliveryTracker } from '../rules/partition/delivery-tracker.ts';
+import {
+  type DeliveryCounts,
+  DeliveryTracker,
+  type SessionEnd,
+} from '../rules/partition/delivery-tracker.ts';
 import type { ShareSettings } from '../rules/share-settings.ts';
 import type { ReadStateResult, SharePartitionKey, StateResult } from '../rules/state/share-state.ts';
 import { shareLimits } from '../../../limits.ts';
@@ -147,8 +151,8 @@ export class DeliveryDriver {
     return this.writer.store();
   }
 
-  releaseAll(owner: string, isLost: boolean): void {
-    this.tracker.releaseAll(owner, isLost, this.#now);
+  releaseAll(owner: string, reason: SessionEnd): void {
+    this.tracker.releaseAll(owner, reason, this.#now);
     this.onChange();
   }
 

@@ -54,6 +54,8 @@ export interface PartitionOutcome {
 }
 
 type PartitionOutcomes = Map<string, PartitionOutcome>;
+/** The leader of a partition of a session, or the error that says why the member cannot fetch from it. */
+type JoinResult = SharePartitionLeader | StateResult;
 type MayRead = (topicId: TopicId) => boolean;
 type AcknowledgingRequest = Pick<ShareAcknowledgeRequest, 'shareSessionEpoch' | 'isRenewAck' | 'topics'>;
 
@@ -111,7 +113,7 @@ export class ShareLeader {
       for (const partition of partitions) session.forget(partitionId(topicId, partition));
     const hasGrown = session.partitions.size > size;
     if (!hasGrown || !sessions.hasTooManyPartitions) return session;
-    sessions.close(session, false);
+    sessions.close(session, 'closed');
     return errorCode.SHARE_SESSION_LIMIT_REACHED;
   }
 
@@ -139,7 +141,7 @@ export class ShareLeader {
       if (problem !== undefined) return { errorCode: errorCode.INVALID_REQUEST, errorMessage: problem };
       return this.#acknowledgeOne(session, { groupId: session.groupId, topicId, partition }, batches);
     });
-    if (request.shareSessionEpoch === sessionEpoch.close) this.sessions.close(session, false);
+    if (request.shareSessionEpoch === sessionEpoch.close) this.sessions.close(session, 'closed');
     for (const [index, outcome] of [...batchesOf.keys()].entries())
       outcome.acknowledged = await results[index]!;
     return outcomes;
@@ -183,17 +185,16 @@ export class ShareLeader {
   ): Promise<void> {
     // The results of acknowledgements must not wait for a long poll.
     let waitMs = outcomes.size > 0 ? 0 : maxWaitMs;
-    // The *source* of a partition is its `SharePartitionLeader`, or the error that says why the member cannot fetch from it.
-    const sources = new Map<SessionPartition, SharePartitionLeader | StateResult>();
+    const joins = new Map<SessionPartition, JoinResult>();
     for (const one of session.partitions.values()) {
-      const source = mayRead(one.key.topicId) ? session.join(one, this.partitions) : denied;
-      if (source === denied) session.leave(one);
-      const error = source instanceof SharePartitionLeader ? source.fetchError : source;
+      const joined = mayRead(one.key.topicId) ? session.join(one, this.partitions) : denied;
+      if (joined === denied) session.leave(one);
+      const error = joined instanceof SharePartitionLeader ? joined.fetchError : joined;
       if (error !== undefined)
         waitMs = Math.min(waitMs, error.errorCode === one.lastErrorCode ? knownErrorWaitMs : 0);
-      sources.set(one, source);
+      joins.set(one, joined);
     }
-    const partitions = [...sources.values()].filter((source) => source instanceof SharePartitionLeader);
+    const partitions = [...joins.values()].filter((joined) => joined instanceof SharePartitionLeader);
     const terms = { owner: session.owner, maxWaitMs: waitMs, minBytes, maxBytes, maxRecords, isExact };
     const fetch = new DelayedShareFetch(this.#dependencies, partitions, terms);
     const cancel = (): void => fetch.cancel();
@@ -203,17 +204,9 @@ export class ShareLeader {
     onClose(cancel);
     const results = await fetch.run();
     if (session.cancelFetch === cancel) session.cancelFetch = undefined;
-    for (const [one, source] of sources) {
-      const isLed = source instanceof SharePartitionLeader;
-      let fetched = isLed ? results.get(source) : undefined;
-      // The fetch returns a partition without records only after a failed read.
-      const hasFailed = fetched?.claim.size === 0;
-      // Acquired records are sent despite a `fetchError`, because the member holds their locks. They are dropped only if the
-      // partition or the session has ended, which has released those locks.
-      let refusal: StateResult | undefined;
-      if (!isLed) refusal = source;
-      else refusal = fetched === undefined ? source.fetchError : source.error;
-      const error = refusal ?? (hasFailed ? unreadable : undefined);
+    for (const [one, joined] of joins) {
+      let fetched = joined instanceof SharePartitionLeader ? results.get(joined) : undefined;
+      const error = errorAfterFetch(joined, fetched);
       if (fetched !== undefined && (error !== undefined || session.isClosed)) {
         releaseChunks(fetched.chunks);
         fetched = undefined;
@@ -245,6 +238,15 @@ export class ShareLeader {
     this.partitions.close();
     this.#dependencies.peers?.close();
   }
+}
+
+function errorAfterFetch(joined: JoinResult, fetched: FetchedRecords | undefined): StateResult | undefined {
+  if (!(joined instanceof SharePartitionLeader)) return joined;
+  if (fetched === undefined) return joined.fetchError;
+  // Acquired records are sent despite a `fetchError`, because the member holds their locks. Only the end of the partition releases them.
+  if (joined.error !== undefined) return joined.error;
+  // The fetch returns a partition without records only after a failed read.
+  return fetched.claim.size === 0 ? unreadable : undefined;
 }
 
 /** Returns the outcome of the partition. If there is none, it adds an empty one, so that the response lists the partition. */

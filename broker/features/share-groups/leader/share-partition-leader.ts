@@ -22,6 +22,7 @@ import { DeliveryDriver, type ShareCounts } from './delivery-driver.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import { ShareLog } from './share-log.ts';
 import { clientErrorOf, isFenced, notLeader, readStoredState } from './stored-state.ts';
+import { isSameState } from '../rules/partition/same-state.ts';
 
 export interface QueueStatus extends QueueDepth {
   readonly startOffset: number;
@@ -189,26 +190,16 @@ export class SharePartitionLeader implements FetchWaiter {
 
   readonly #isWanted = (): boolean => this.error === undefined;
 
-  /**
-   * True if the stored state is still the one that `driver` has read and written. The state epoch alone does not prove that: with
-   * a group coordinator of Kafka, a deleted group may return with the same epoch. So the stored state must also have the progress
-   * that this leader has committed.
-   */
   async #isCurrent(driver: DeliveryDriver): Promise<boolean> {
     // A *preview* has a start offset that was selected only for a description and never stored. So it is always loaded again.
     if (driver.isPreview) return false;
     const { committed } = driver.writer;
     const stored = await this.#options.dependencies.shareStates.readSummary(this.key, this.#isWanted);
-    const hasProgress =
-      stored.startOffset === committed.startOffset
-        ? Math.max(0, stored.deliveryCompleteCount) >= committed.deliveryCompleteCount
-        : stored.startOffset > committed.startOffset;
-    return (
-      stored.errorCode === errorCode.NONE &&
-      stored.stateEpoch === driver.stateEpoch &&
-      hasProgress &&
-      stored.startOffset <= driver.tracker.startOffset
-    );
+    return isSameState(stored, {
+      stateEpoch: driver.stateEpoch,
+      committed,
+      startOffset: driver.tracker.startOffset,
+    });
   }
 
   async #load(): Promise<void> {

@@ -4,6 +4,7 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import type { SharePartitionKey, StateResult } from '../rules/state/share-state.ts';
 import { SharePartitionLeader } from './share-partition-leader.ts';
 import type { SharePartitionRegistry } from './share-partition-registry.ts';
+import type { SessionEnd } from '../rules/partition/delivery-tracker.ts';
 
 export interface SessionPartition {
   readonly key: SharePartitionKey;
@@ -91,11 +92,11 @@ export class ShareSession {
     this.partitions.set(id, one);
   }
 
-  /** Releases the member's locks. `isLost` is true if the connection has closed while the session was open. */
-  close(isLost: boolean): void {
+  /** Releases the member's locks. */
+  close(reason: SessionEnd): void {
     this.isClosed = true;
     this.forgetAll();
-    for (const led of this.#visited.values()) led.driver?.releaseAll(this.owner, isLost);
+    for (const led of this.#visited.values()) led.driver?.releaseAll(this.owner, reason);
     this.#visited.clear();
   }
 }

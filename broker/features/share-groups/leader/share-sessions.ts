@@ -10,6 +10,7 @@
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import { shareLimits } from '../../../limits.ts';
 import { ShareSession } from './share-session.ts';
+import type { SessionEnd } from '../rules/partition/delivery-tracker.ts';
 
 export interface SessionName {
   readonly principal: string;
@@ -68,7 +69,7 @@ export class ShareSessions {
     const sessions = new Set<ShareSession>();
     this.#ofConnection.set(connection.id, sessions);
     connection.whenClosed(() => {
-      for (const session of sessions) this.close(session, true);
+      for (const session of sessions) this.close(session, 'connection-lost');
       this.#ofConnection.delete(connection.id);
     });
     return sessions;
@@ -91,10 +92,10 @@ export class ShareSessions {
     return total > shareLimits.sessionPartitionsMax;
   }
 
-  /** Ends the session and releases its locks. `isLost` is true if the connection has closed while the session was open. */
-  close(session: ShareSession, isLost: boolean): void {
+  /** Ends the session and releases its locks. */
+  close(session: ShareSession, reason: SessionEnd): void {
     this.#sessions.delete(session.owner);
     this.#ofConnection.get(session.connectionId)?.delete(session);
-    session.close(isLost);
+    session.close(reason);
   }
 }

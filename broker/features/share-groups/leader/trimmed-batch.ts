@@ -1,4 +1,4 @@
-// Cuts a record batch down to the records that a member has acquired. Otherwise each retry, and each part of a large batch, would
+// Trims a record batch to the records that a member has acquired. Otherwise each retry, and each part of a large batch, would
 // send all bytes of the batch again. As after compaction, the batch keeps its header, so its records keep their offsets and
 // timestamps.
 

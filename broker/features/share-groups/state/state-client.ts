@@ -31,7 +31,7 @@ export interface StateAttempt {
 }
 
 /** The queue of the attempts that can share a request: those with the same broker, operation and group. */
-interface Lane {
+interface AttemptQueue {
   waiting: StateAttempt[];
   /** Number of running loops that send the waiting attempts. Each has one request in flight. */
   senders: number;
@@ -39,10 +39,10 @@ interface Lane {
   isGathering: boolean;
 }
 
-/** Takes the attempts for the next request out of the lane: the first of each share partition, because a request names each only once. */
-function takeNext(lane: Lane): Map<string, StateAttempt> {
+/** Takes the attempts for the next request out of the queue: the first of each share partition, because a request names each only once. */
+function takeNext(queue: AttemptQueue): Map<string, StateAttempt> {
   const next = new Map<string, StateAttempt>();
-  lane.waiting = lane.waiting.filter((attempt) => {
+  queue.waiting = queue.waiting.filter((attempt) => {
     if (attempt.isSettled) return false;
     const key = coordinatorKeyOf(attempt.command);
     if (next.has(key)) return true;
@@ -65,7 +65,7 @@ function requestOf(groupId: string, attempts: Iterable<StateAttempt>): StateRequ
 export class ShareStateClient {
   readonly #peers: Pick<BrokerPeers, 'call'>;
   readonly #timeoutMs: number;
-  readonly #lanes = new Map<string, Lane>();
+  readonly #queues = new Map<string, AttemptQueue>();
 
   constructor(peers: Pick<BrokerPeers, 'call'>, timeoutMs: number) {
     this.#peers = peers;
@@ -75,17 +75,17 @@ export class ShareStateClient {
   send(attempt: StateAttempt): void {
     const { to } = attempt;
     const id = `${to} ${attempt.name} ${attempt.command.groupId}`;
-    const lane = this.#lanes.get(id) ?? { waiting: [], senders: 0, isGathering: false };
-    this.#lanes.set(id, lane);
-    lane.waiting.push(attempt);
-    if (lane.isGathering || lane.senders >= shareStateLimits.requestsInFlightMax) return;
-    lane.senders++;
-    lane.isGathering = true;
+    const queue = this.#queues.get(id) ?? { waiting: [], senders: 0, isGathering: false };
+    this.#queues.set(id, queue);
+    queue.waiting.push(attempt);
+    if (queue.isGathering || queue.senders >= shareStateLimits.requestsInFlightMax) return;
+    queue.senders++;
+    queue.isGathering = true;
     void Promise.resolve().then(async () => {
-      lane.isGathering = false;
-      while (lane.waiting.length > 0) await this.#request(to, takeNext(lane));
-      lane.senders--;
-      if (lane.senders === 0) this.#lanes.delete(id);
+      queue.isGathering = false;
+      while (queue.waiting.length > 0) await this.#request(to, takeNext(queue));
+      queue.senders--;
+      if (queue.senders === 0) this.#queues.delete(id);
     });
   }
 

@@ -56,7 +56,7 @@ mirrorStory(
     const appendLetter = (): Promise<string | undefined> =>
       appendLetters({ replicas } as ShareLeaderDependencies, {
         topic: replicas.visibleTopicByName(orders)!,
-        sourcePartition: 0,
+        originalPartition: 0,
         bytes: batchOf([record('letter')]),
         hasAllKeys: true,
       });

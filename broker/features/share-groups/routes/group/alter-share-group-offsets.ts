@@ -23,6 +23,7 @@ import type { TopicImage } from '../../../../core/metadata/topics.ts';
 import { type AnyRoute, route } from '../../../../server/route.ts';
 import { type ShareGroupDependencies, unknownPartitionMessage } from './share-group-dependencies.ts';
 import { alterShareGroupOffsetsGuard } from '../guards.ts';
+import { assert } from '../../../../../common/base/assert.ts';
 
 export const alterShareGroupOffsetsRoute = (dependencies: ShareGroupDependencies): AnyRoute =>
   route(alterShareGroupOffsetsApi, {
@@ -71,13 +72,14 @@ async function alter(
     topicId,
     partitions: Array.from(ofTopic, ([partition, startOffset]) => ({ partition, startOffset })),
   }));
-  const results = await stateWorker.reset(groupId, wanted);
-  if (!Array.isArray(results))
-    return response({ errorCode: results.errorCode, errorMessage: results.message ?? null });
+  const outcome = await stateWorker.reset(groupId, wanted);
+  assert(outcome.kind !== 'repeated', 'a reset without an id counts as repeated');
+  if (outcome.kind === 'refused')
+    return response({ errorCode: outcome.refusal.errorCode, errorMessage: outcome.refusal.message ?? null });
   const found = new Map<string, StateResult>();
   for (const [at, { topicId, partitions }] of wanted.entries())
     for (const [index, { partition }] of partitions.entries())
-      found.set(`${topicId}/${partition}`, results[at]![index]!);
+      found.set(`${topicId}/${partition}`, outcome.results[at]![index]!);
   return response({
     responses: topics.map(({ topicName, partitions }) => {
       const topic = visibleByName.get(topicName);

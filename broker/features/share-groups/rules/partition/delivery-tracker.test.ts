@@ -169,7 +169,7 @@ class PartitionModel {
   }
 
   leave(owner: string, isLost: boolean): void {
-    this.#partition.releaseAll(owner, isLost, this.#now);
+    this.#partition.releaseAll(owner, isLost ? 'connection-lost' : 'closed', this.#now);
     for (const record of this.#records) {
       if (record.state !== 'acquired' || record.owner !== owner) continue;
       if (isLost && this.#settings.deadLetters !== undefined) this.#fail(record);

@@ -78,6 +78,9 @@ export interface QueueDepth {
 /** Counters for metrics: the records with each type of acknowledgement, and those whose lock has expired. */
 export type DeliveryCounts = Record<AcknowledgeType | 'expired', number>;
 
+/** Why a share session has ended: the member or the broker has closed it, or its connection has closed while it was open. */
+export type SessionEnd = 'closed' | 'connection-lost';
+
 const invalidState = (errorMessage: string): StateResult => ({
   errorCode: errorCode.INVALID_RECORD_STATE,
   errorMessage,
@@ -226,8 +229,8 @@ export class DeliveryTracker {
     const room = Math.min(this.roomOf(claim.terms), isExact ? recordsMax - claim.size : Infinity);
     const before = claim.size;
     // A batch that is acquired only in part is sent again for its other records. So a claim splits only its first batch.
-    const isCutByLockLimit = (fresh?.end ?? end) < end;
-    const isSplit = isCutByLockLimit || parts.reduce((sum, part) => sum + part.end - part.first, 0) > room;
+    const endsAtLockLimit = (fresh?.end ?? end) < end;
+    const isSplit = endsAtLockLimit || parts.reduce((sum, part) => sum + part.end - part.first, 0) > room;
     if (isSplit && !isExact && before > 0) claim.isFull = true;
     for (const part of parts) {
       if (claim.isFull) break;
@@ -384,12 +387,12 @@ export class DeliveryTracker {
 
   /**
    * Releases the records of a member whose session has ended. The member may not have seen them, so the delivery does not count.
-   * It does count after a lost connection (`isLost`) in a group with a dead-letter topic. The record may have crashed the member,
+   * It does count after a lost connection in a group with a dead-letter topic. The record may have crashed the member,
    * and its dead letter remains if it is given up.
    */
-  releaseAll(owner: string, isLost: boolean, now: number): void {
+  releaseAll(owner: string, reason: SessionEnd, now: number): void {
     if (this.#ranges.locksOf(owner) === 0) return;
-    const countsAsFailure = isLost && this.#settings.deadLetters !== undefined;
+    const countsAsFailure = reason === 'connection-lost' && this.#settings.deadLetters !== undefined;
     this.#ranges.update(0, this.#endOffset, (part) => {
       if (!isLockedBy(part, owner)) return part;
       if (countsAsFailure) return this.#failed(part, now);

@@ -94,7 +94,7 @@ export function progressAfterCut(
   state: ShareSnapshotValue,
   { offsetsEpoch, lastCut }: StateHistory,
   log: LogWithLosses,
-  reopenedOffset: number = Infinity,
+  reopenedOffset: number,
 ): Progress | undefined {
   const leaderEpoch = Math.max(offsetsEpoch, state.leaderEpoch);
   const offset = progressEnd(state);

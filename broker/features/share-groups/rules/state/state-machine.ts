@@ -2,11 +2,11 @@
 // of its share partitions, it stores the start offset, and the state and delivery count of later records.
 //
 // - Only `initialize` changes the state epoch, and only `read` raises the leader epoch.
-// - The start offset falls only by `initialize`, or by the first `read` of a leader whose log was truncated (`log-cut.ts`).
+// - The start offset falls only by `initialize`, or by the first `read` of a leader whose log was truncated (`read-adaptation.ts`).
 // - Each successful operation except `readSummary` writes a record, even if nothing changes. A coordinator that was replaced
 //   cannot commit that record, so it cannot confirm the operation from outdated state.
 //
-// A snapshot has two tagged fields (`state-tags.ts`). `offsetsEpochField` is the leader epoch of the data partition in which
+// A snapshot has tagged fields (`state-tags.ts`). `offsetsEpochField` is the leader epoch of the data partition in which
 // the start offset was chosen. `initialOffsetField` is the start offset with which the state epoch began. A *fold* is a
 // reduction of the partition count of a topic.
 
@@ -16,7 +16,6 @@ import type { Decision, ReplicatedMachine } from '../../../../../common/base/mac
 import { errorCode } from '../../../../../common/protocol/error-codes.ts';
 import type { ShareSnapshotValue } from '../../../../../common/protocol/generated/record/share-snapshot-value.ts';
 import type { ShareUpdateValue } from '../../../../../common/protocol/generated/record/share-update-value.ts';
-import { lastCutOf, lossCutOf, progressAfterCut } from './log-cut.ts';
 import {
   coordinatorKeyOf,
   type DeleteStateCommand,
@@ -35,17 +34,9 @@ import {
 import { mergeBatches, withoutFinished } from './state-batches.ts';
 import { assertAllowedChange, assertFinishedUntouched } from './state-invariants.ts';
 import type { StateRecord } from './state-records.ts';
-import {
-  deletedEpochField,
-  epochBeforeCutField,
-  initialOffsetField,
-  lastCutField,
-  logHistoryField,
-  lossEpochsField,
-  offsetsEpochField,
-  reopenedField,
-} from './state-tags.ts';
+import { deletedEpochField, initialOffsetField, offsetsEpochField } from './state-tags.ts';
 import { commandProblem } from './state-validation.ts';
+import { adaptedToLog } from './read-adaptation.ts';
 
 export type StateCommands = StateOperations & {
   /**
@@ -129,54 +120,6 @@ function completeCountAfter(
   if (startOffset > state.startOffset) return deliveryCompleteCount;
   const isLate = startOffset !== -1 && startOffset < state.startOffset;
   return isLate ? state.deliveryCompleteCount : Math.max(state.deliveryCompleteCount, deliveryCompleteCount);
-}
-
-/**
- * Returns a new snapshot if a read must change more than an update record can express, or else undefined. That is the case if the
- * leader's log has lost offsets of the state, or if the state lacks a valid `offsetsEpochField` or the last cut of the log.
- * Returns `askedCut` if the leader must first tell which transactions are open there.
- */
-function adaptedToLog(
-  state: ShareSnapshotValue,
-  command: ReadStateCommand,
-  now: WallMs,
-): ShareSnapshotValue | { readonly askedCut: number } | undefined {
-  // A Caudal leader sends the leader epochs of its log with their first offsets. Without them, no truncation can be found.
-  const history = logHistoryField.in(command);
-  if (history === undefined) return undefined;
-  const { leaderEpoch } = command;
-  const next = { ...state, leaderEpoch, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: now };
-  const offsetsEpoch = offsetsEpochField.in(command, state);
-  const log = { history, lossEpochs: lossEpochsField.in(command) ?? [] };
-  const offset = lastCutField.in(command, state);
-  const epochBefore = epochBeforeCutField.in(command, state) ?? -1;
-  const lastCut = offset === undefined ? undefined : { offset, epochBefore };
-  // Apache Kafka and older releases do not write `offsetsEpochField`. Their reset sets a start offset in the present log, but keeps the
-  // stored leader epoch, which may be much older. A comparison with that epoch could mistake the reset for a truncation. So
-  // this read only adds the field, and drops nothing.
-  const own = offsetsEpoch === undefined ? undefined : { offsetsEpoch, lastCut };
-  const reopened = reopenedField.in(command);
-  const askedCut = own && reopened && lossCutOf(state, own, log);
-  if (askedCut !== undefined && askedCut !== reopened!.cut) return { askedCut };
-  const progress =
-    own && progressAfterCut(state, own, log, askedCut === undefined ? Infinity : Math.max(0, reopened!.from));
-  const fields =
-    offsetsEpoch === undefined ? [offsetsEpochField.of(command, state.stateEpoch, leaderEpoch)] : [];
-  const cut = lastCutOf(log);
-  // Retention moves the first offset of an epoch. A cut that the state has stored since the last loss stays.
-  const isStored = lastCut !== undefined && state.leaderEpoch >= (log.lossEpochs.at(-1) ?? -1);
-  if (cut !== undefined && !isStored)
-    fields.push(
-      lastCutField.of(command, state.stateEpoch, cut.offset),
-      epochBeforeCutField.of(command, state.stateEpoch, cut.epochBefore),
-    );
-  if (fields.length === 0) return progress && { ...next, ...progress };
-  const others = (state.unknownTags ?? []).filter(({ tag }) => fields.every((field) => field.tag !== tag));
-  return {
-    ...next,
-    ...progress,
-    unknownTags: [...others, ...fields].sort((left, right) => left.tag - right.tag),
-  };
 }
 
 export class ShareStateMachine implements ReplicatedMachine<StateCommands, StateRecord> {
@@ -290,7 +233,7 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     return { records: [snapshotOf(command, state)], response: success };
   }
 
-  /** Refuses a deletion that is older than the state: a delayed copy may arrive after the group has begun to use the partition again. */
+  /** Refuses a deletion that is older than the state: a delayed request may arrive after the group has begun to use the partition again. */
   #delete(command: DeleteStateCommand): Decided<StateResult> {
     const entry = this.#entries.get(coordinatorKeyOf(command));
     // The field has the group epoch at the time of the deletion. A request without it deletes any state.
@@ -305,15 +248,16 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     if (entry === undefined) return uninitialized('Read');
     if (command.leaderEpoch < entry.state.leaderEpoch) return refusal(errorCode.FENCED_LEADER_EPOCH);
     const adapted = adaptedToLog(entry.state, command, now);
-    if (adapted !== undefined && 'askedCut' in adapted) {
-      const response = { ...stateFailure(errorCode.OFFSET_NOT_AVAILABLE), startOffset: adapted.askedCut };
+    if (adapted.kind === 'ask-leader') {
+      const response = { ...stateFailure(errorCode.OFFSET_NOT_AVAILABLE), startOffset: adapted.cut };
       return { records: [], response };
     }
-    const { stateEpoch, startOffset, stateBatches } = adapted ?? entry.state;
+    const { stateEpoch, startOffset, stateBatches } =
+      adapted.kind === 'snapshot' ? adapted.state : entry.state;
     const record =
-      adapted === undefined
+      adapted.kind === 'unchanged'
         ? this.#recordOf(entry, { leaderEpoch: command.leaderEpoch }, now)
-        : snapshotOf(command, adapted);
+        : snapshotOf(command, adapted.state);
     assert(record.value?.leaderEpoch === command.leaderEpoch, 'a read does not fence earlier leaders');
     return { records: [record], response: { ...success, stateEpoch, startOffset, stateBatches } };
   }
