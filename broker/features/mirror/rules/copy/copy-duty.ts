@@ -4,7 +4,7 @@ import { assert } from '../../../../../common/base/assert.ts';
 import { isDeleted } from '../../../../core/metadata/deleted-topics.ts';
 import type { TopicImage } from '../../../../core/metadata/topics.ts';
 
-export type CopyDuty =
+type CopyDuty =
   | 'copy'
   /** A promotion or a failover waits for the reset marker. */
   | 'reset'

@@ -38,7 +38,7 @@ interface Suspicion {
   seenAt: number;
 }
 
-export const confirmationMs = 5_000;
+const confirmationMs = 5_000;
 /** A suspicion begins again if no attempt has found it for this time, for example because the source cluster was down. */
 const suspicionGapMs = 10_000;
 /** An election in the source cluster causes errors for a moment. They are not worth a report. */

@@ -17,7 +17,7 @@ const leftOutMs = 1_000;
 /** Each fetch costs time for each of its partitions. Without a backlog, this interval for each partition bounds that cost. */
 const intervalMsPerPartition = 0.005;
 
-export interface FinishedFetch {
+interface FinishedFetch {
   readonly partitions: number;
   readonly isComplete: boolean;
   readonly receivedBytes: number;
