@@ -24,7 +24,6 @@ import { restoreStateOf } from '../../core/metadata/feature-records/restore-stat
 import { storedTopic } from '../../core/metadata/topics.ts';
 import { replacedTopicsIn } from '../../core/removal/replaced-topics.ts';
 import type { KeepingRule } from './rules/inheritance.ts';
-import { headNoteOf, invalidationOf } from './rules/invalidation.ts';
 import { clusterPrefix, parseObjectKey, partitionPrefix, type RemoteObject } from './rules/object-key.ts';
 import { removalNotes, removedTopicRules } from './rules/removal-notes.ts';
 import { purged, type Removal, removalsIn } from '../../core/metadata/feature-records/removals.ts';
@@ -36,6 +35,13 @@ import type { MetadataView } from '../../host/metadata/metadata-view.ts';
 import type { BucketCalls } from './bucket-calls.ts';
 import type { InvalidationStore } from './invalid/invalidation-store.ts';
 import type { PointCatalog } from './points/point-catalog.ts';
+import {
+  type Sweep,
+  followRemovals,
+  afterSweep,
+  isWithinPeriod,
+  isUnknownTopicFolder,
+} from './rules/sweeps.ts';
 
 export interface RemovedObjectsOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
@@ -51,14 +57,6 @@ export interface RemovedObjectsOptions {
   readonly isActive: () => boolean;
 }
 
-interface Sweep extends Removal {
-  dueAt: number;
-  /** True once a first sweep has completed. Only a later one may remove the note. */
-  isRepeated: boolean;
-  /** True once the objects that must be kept have their notes. */
-  hasNoted?: boolean;
-}
-
 interface RemovedObject extends RemoteObject {
   /** The index of the partition. */
   readonly index: number;
@@ -66,7 +64,6 @@ interface RemovedObject extends RemoteObject {
 
 const retryMs = 30_000;
 const deletionsInFlight = 16;
-const topicFolder = /^([\w-]{22})\/$/;
 
 export class RemovedObjects {
   /** The prefixes of unknown topics at the last listing. Empty unless this node is the active controller. */
@@ -96,13 +93,8 @@ export class RemovedObjects {
       return undefined;
     }
     const now = this.#now;
-    const removals = removalsIn(metadata.image());
-    for (const { topicId, cause } of this.#sweeps.values())
-      if (removals.get(topicId) !== cause) this.#sweeps.delete(topicId);
     // The delay lets the last uploads arrive.
-    const dueAt = now + config().logSegmentDeleteDelayMs;
-    for (const [topicId, cause] of removals)
-      if (!this.#sweeps.has(topicId)) this.#sweeps.set(topicId, { topicId, cause, dueAt, isRepeated: false });
+    followRemovals(this.#sweeps, removalsIn(metadata.image()), now + config().logSegmentDeleteDelayMs);
     this.#surveyAt ??= now + bucketLimits.lateRequestMs;
     const due = [...this.#sweeps.values()].filter((sweep) => sweep.dueAt <= now);
     return due.length > 0 || this.#surveyAt <= now ? this.#run(due) : undefined;
@@ -149,15 +141,16 @@ export class RemovedObjects {
   async #sweep(sweep: Sweep): Promise<void> {
     const { calls, controller, metadata, ports } = this.#options;
     const { topicId, cause } = sweep;
-    if (sweep.hasNoted !== true) await this.#noteKept(sweep);
-    sweep.hasNoted = true;
+    if (sweep.stage === 'noting') {
+      await this.#noteKept(sweep);
+      sweep.stage = 'first';
+    }
     if (cause === purged && (await this.#isInPoint(topicId))) {
       sweep.dueAt = this.#now + this.#options.config().caudalRemoteIntervalMs;
       return;
     }
     const isKept = await this.#keptObjects(topicId);
-    let objects = 0;
-    let keepsObjects = false;
+    const result = { deleted: 0, kept: 0 };
     const remove = ({ key, index, leaderEpoch }: RemovedObject): Promise<void> =>
       calls.retry(3, async () => {
         this.#requireActive();
@@ -171,14 +164,18 @@ export class RemovedObjects {
     for await (const page of this.#removedObjects(sweep)) {
       const due = page.filter((object) => !isKept(object));
       await processInParallel(due, () => deletionsInFlight, remove);
-      objects += due.length;
-      keepsObjects ||= due.length < page.length;
+      result.deleted += due.length;
+      result.kept += page.length - due.length;
     }
-    if (objects > 0) ports.logger.info('the objects of removed partitions are deleted', { topicId, objects });
-    else if (sweep.isRepeated && !keepsObjects) await controller.propose('endRemovals', [{ topicId, cause }]);
-    sweep.isRepeated = true;
-    const periodMs = keepsObjects ? this.#options.config().caudalKeptRecordsMs : Infinity;
-    sweep.dueAt = this.#now + Math.min(periodMs, bucketLimits.lateRequestMs);
+    if (result.deleted > 0)
+      ports.logger.info('the objects of removed partitions are deleted', {
+        topicId,
+        objects: result.deleted,
+      });
+    const { endsNote, restMs } = afterSweep(sweep.stage, result, this.#options.config().caudalKeptRecordsMs);
+    if (endsNote) await controller.propose('endRemovals', [{ topicId, cause }]);
+    sweep.stage = 'repeated';
+    sweep.dueAt = this.#now + restMs;
   }
 
   /**
@@ -237,9 +234,7 @@ export class RemovedObjects {
     const invalidationsByIndex = Map.groupBy(await invalidations.list(topicId), ({ index }) => index);
     return (object) => {
       const known = invalidationsByIndex.get(object.index) ?? [];
-      return [invalidationOf(object, known), headNoteOf(object, known)].some(
-        (one) => one !== undefined && ports.clock.wall() < one.sinceMs + config().caudalKeptRecordsMs,
-      );
+      return isWithinPeriod(object, known, ports.clock.wall(), config().caudalKeptRecordsMs);
     };
   }
 
@@ -276,10 +271,7 @@ export class RemovedObjects {
     const listed: string[] = [];
     for await (const { folders } of calls.pages({ prefix, groupsFolders: true })) listed.push(...folders);
     const image = metadata.image();
-    const unknown = listed.filter((folder) => {
-      const id = topicFolder.exec(folder.slice(prefix.length))?.[1] as TopicId | undefined;
-      return id !== undefined && storedTopic(image.topics, id) === undefined && !removalsIn(image).has(id);
-    });
+    const unknown = listed.filter((folder) => isUnknownTopicFolder(image, folder.slice(prefix.length)));
     if (unknown.join() !== this.unknownPrefixes.join() && unknown.length > 0)
       ports.logger.warn('the bucket has objects of unknown topics; they are never deleted', {
         prefixes: unknown.slice(0, 20).join(),

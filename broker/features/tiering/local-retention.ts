@@ -13,14 +13,21 @@ import type { Offset } from '../../../common/base/brand.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { localRetention, type TieringLimits } from './rules/tiering-rules.ts';
 import type { ValidOffsets } from '../bucket/rules/valid-offsets.ts';
-import { bucketLimits } from '../../limits.ts';
 import { dropUploaded, syncSnapshots } from '../../log/local-start.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import { expiredSegments } from '../../log/retention.ts';
-import { type SealedSegment, sealedSegments } from '../../log/segment/sealed-segments.ts';
+import { sealedSegments } from '../../log/segment/sealed-segments.ts';
 import { activeAge, boundFirstTimes } from '../../log/segment/segment-age.ts';
 import type { HostedTopic, ReplicaManager } from '../../host/replication/replica-manager.ts';
 import type { Replica } from '../../host/replication/replica.ts';
+import {
+  type PlannedDrop,
+  diskPressure,
+  rollBytesForDisk,
+  rollBytesForRetention,
+  droppableBelow,
+  takeOldest,
+} from './rules/segment-drops.ts';
 
 export interface TieredReplica {
   readonly topic: HostedTopic;
@@ -30,24 +37,13 @@ export interface TieredReplica {
 }
 
 /** The planned removal of the oldest segments of one log. */
-interface Drop {
+interface Drop extends PlannedDrop {
   readonly topic: HostedTopic;
   readonly replica: Replica;
   /** The number of truncations of the log at the time of the plan. A later truncation cancels the drop. */
   readonly truncations: number;
   readonly uploaded: ValidOffsets | undefined;
-  /** The segments that may be removed, oldest first. */
-  readonly segments: readonly SealedSegment[];
-  /** The segments below this offset are to be removed. */
-  end: number;
 }
-
-/** When the disk fills, this share of it is freed in addition to the bytes above the limit. */
-const spareShare = 0.05;
-/** The active segments of all tiered logs together may use about this share of the disk. */
-const activeShare = 1 / 8;
-/** A smaller segment is never rolled because of its size. */
-const rolledBytesMin = 1 << 20;
 
 export class LocalRetention {
   /** True if the last run has found the disk full, or used to `diskPercentMax`. Uploads then begin sooner. */
@@ -67,14 +63,14 @@ export class LocalRetention {
     const drops: Drop[] = [];
     this.#guarded(() => {
       const { freeBytes, totalBytes } = store.context.disk.space(store.context.directory);
-      const excess = (1 - bucketLimits.diskPercentMax / 100) * totalBytes - freeBytes;
-      this.isDiskFilling = excess >= 0 || store.state === 'full';
-      const activeBytesMax = Math.max(rolledBytesMin, (totalBytes * activeShare) / tiered.length);
+      const pressure = diskPressure(freeBytes, totalBytes, store.state === 'full');
+      this.isDiskFilling = pressure.kind === 'filling';
+      const activeBytesMax = rollBytesForDisk(totalBytes, tiered.length);
       for (const one of tiered)
         this.#guarded(() => {
           drops.push(...this.#plan(one, activeBytesMax));
         });
-      if (this.isDiskFilling) takeOldest(drops, Math.max(0, excess) + spareShare * totalBytes);
+      if (pressure.kind === 'filling') takeOldest(drops, pressure.bytesToFree);
     });
     for (const drop of drops)
       await this.#drop(drop).catch((error: unknown) => {
@@ -99,10 +95,7 @@ export class LocalRetention {
     // `isRewriting` is true while the log is being shortened, as when a follower truncates it.
     if (replica.isRewriting || log.closed) return [];
     const { localStartOffset, truncations } = log;
-    // If the uploaded offsets begin above the local start, this replica may have the last copy of records that the
-    // bucket has lost. It then keeps all segments.
-    const covered = uploaded !== undefined && uploaded.from <= localStartOffset ? uploaded.end : 0;
-    const limit = Math.max(localStartOffset, Math.min(covered, replica.lastStableOffset));
+    const limit = droppableBelow(uploaded, localStartOffset, replica.lastStableOffset);
     const limits = localRetention(topic.config);
     // While uploads are behind, a roll would free nothing. A full disk has no room for the indexes of a sealed segment.
     const keepsUp = limit >= log.active.baseOffset;
@@ -143,7 +136,7 @@ export class LocalRetention {
   #isActiveDue({ stored: { log } }: Replica, { retentionMs, retentionBytes }: TieringLimits): boolean {
     const { active } = log;
     if (active.size === 0) return false;
-    if (retentionBytes >= 0 && active.size >= Math.max(rolledBytesMin, retentionBytes / 4)) return true;
+    if (active.size >= rollBytesForRetention(retentionBytes)) return true;
     const now = this.#store.context.clock.wall();
     boundFirstTimes(active, now);
     return retentionMs >= 0 && activeAge(active, now, now) >= retentionMs;
@@ -175,24 +168,5 @@ export class LocalRetention {
       'a segment leaves the disk only when verified objects have its records',
     );
     await dropUploaded(this.#store, stored, offset as Offset);
-  }
-}
-
-/** Extends the drops by the oldest segments of all logs, until they free `bytes`. */
-function takeOldest(drops: readonly Drop[], bytes: number): void {
-  const candidates = drops.flatMap((drop) => {
-    let time = 0;
-    return drop.segments.map((segment) => {
-      // Segments that are dropped anyway sort first. The time never falls within a log, so its segments keep their
-      // order.
-      time = segment.nextBaseOffset <= drop.end ? 0 : Math.max(time, segment.maxTimestamp ?? 0);
-      return { drop, segment, time };
-    });
-  });
-  let missing = bytes;
-  for (const { drop, segment } of candidates.sort((left, right) => left.time - right.time)) {
-    if (missing <= 0) return;
-    drop.end = Math.max(drop.end, segment.nextBaseOffset);
-    missing -= segment.bytes;
   }
 }

@@ -7,9 +7,9 @@ const words = ['tiered', 'transactions', 'flipped bits', 'outage', 'kill', 'harm
 export const bucketBugs: readonly PlantedBug[] = [
   {
     name: 'a replica drops segments that are not uploaded yet',
-    file: 'broker/features/tiering/local-retention.ts',
-    find: 'Math.min(covered, replica.lastStableOffset)',
-    replace: 'replica.lastStableOffset',
+    file: 'broker/features/tiering/rules/segment-drops.ts',
+    find: 'Math.min(covered, lastStableOffset)',
+    replace: 'lastStableOffset',
     expects: /a segment leaves the disk only when verified objects have its records/,
     words,
   },
@@ -42,7 +42,7 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a leader deletes an object that begins below the start and ends above it',
-    file: 'broker/features/tiering/upload/object-survey.ts',
+    file: 'broker/features/tiering/rules/object-sorter.ts',
     find: 'endOffset <= confirmedStart &&',
     replace: 'object.baseOffset < confirmedStart &&',
     expects: /no valid object that ends above the log start offset is deleted/,
@@ -50,8 +50,8 @@ export const bucketBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a leader does not list its objects again when the start has passed one',
-    file: 'broker/features/tiering/upload/leader-object-manager.ts',
-    find: 'firstEnd <= below ||',
+    file: 'broker/features/tiering/rules/listing-schedule.ts',
+    find: 'firstEnd <= facts.deletableBelow ||',
     replace: '',
     expects: /at rest, each object is within retention or kept/,
     words,

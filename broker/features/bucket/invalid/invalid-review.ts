@@ -10,19 +10,10 @@
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
-import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
-import {
-  invalidationOf,
-  keptUntil,
-  lowestInvalidations,
-  type ListedInvalidation,
-  overlapInvalidation,
-} from '../rules/invalidation.ts';
-import { partitionKey, imageOf } from '../rules/point-format.ts';
+import { keptUntil, type ListedInvalidation } from '../rules/invalidation.ts';
 import type { ListedPoint } from '../rules/point-key.ts';
-import { bucketLimits } from '../../../limits.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
@@ -31,13 +22,8 @@ import { type BucketEntry, bucketEntries, deservesAlert } from '../rules/invalid
 import { logInvalid } from './invalid-log.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
 import { findInvalidObjects } from './invalid-objects.ts';
-import {
-  pointFileRanges,
-  type InvalidObject,
-  isHead,
-  type PointWithContent,
-  withoutDestroyed,
-} from '../rules/invalid-parts.ts';
+import { type InvalidObject, type PointWithContent, withoutDestroyed } from '../rules/invalid-parts.ts';
+import { planReview, keysWithoutObjects, missedInvalidations } from '../rules/review-plan.ts';
 
 export interface InvalidReviewOptions extends InheritedPointFilesOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
@@ -115,36 +101,27 @@ export class InvalidReview {
     const listed = await this.#options.invalidations.list();
     for (const note of await this.#inherited.missingNotes(points, listed))
       listed.push(await this.#options.invalidations.write(note, this.#keepMs));
-    const invalidations = await this.#withPresentPeriod([
-      ...listed,
-      ...(await this.#invalidatePointFiles(points, listed)),
-    ]);
+    for (const missed of missedInvalidations(points, listed))
+      listed.push(
+        await this.#options.invalidations.write({ ...missed, sinceMs: ports.clock.wall() }, this.#keepMs),
+      );
+    const invalidations = await this.#withPresentPeriod(listed);
     const invalid = withoutDestroyed(await this.#findInvalid(invalidations, points), pointFiles);
     this.#found = invalid;
     await this.#log(invalid.filter(deservesAlert), invalidations);
     const now = ports.clock.wall();
-    const running = new Set(invalid.filter((one) => now < one.invalidation.untilMs).map(({ key }) => key));
-    // The log may still need an object with a kept head, so that note does not wait for its deletion.
-    const whole = invalid.filter((one) => !isHead(one));
-    const expired = whole.filter(({ key }) => !running.has(key));
+    const { expired, unneeded, keptPoints } = planReview(invalid, invalidations, now);
     await processInParallel(
       expired,
       () => changesInFlight,
       (one) => calls.retry(attempts, () => this.#deleteIfLeftOut(one)),
     );
-    // A young invalidation stays even without objects, because a delayed put of the former leader may still arrive.
-    // A note of removed records says nothing about the history, so it need not wait for that.
-    const isOld = ({ untilMs, sinceMs, removed }: ListedInvalidation): boolean =>
-      now >= untilMs && (removed !== undefined || now >= sinceMs + bucketLimits.lateRequestMs);
-    const needed = new Set(whole.map(({ invalidation }) => invalidation));
     await processInParallel(
-      invalidations.filter((invalidation) => isOld(invalidation) && !needed.has(invalidation)),
+      unneeded,
       () => changesInFlight,
       (invalidation) => this.#options.invalidations.delete(invalidation),
     );
-    return invalid.flatMap(({ invalidation, stored }) =>
-      stored.kind === 'point-file' && now < invalidation.untilMs ? stored.point : [],
-    );
+    return keptPoints;
   }
 
   /**
@@ -169,57 +146,8 @@ export class InvalidReview {
       points,
       mayHaveObjects,
     });
-    const withObjects = new Set(
-      invalid
-        .filter(({ stored }) => stored.kind === 'object')
-        .map(({ invalidation }) => partitionKey(invalidation)),
-    );
-    // A put of a former leader may still create an object for `lateRequestMs`. After that time, a listing is final.
-    const settled = invalidations.filter(({ sinceMs }) => sinceMs + bucketLimits.lateRequestMs <= beganMs);
-    this.#withoutObjects = new Set(
-      settled.filter((invalidation) => !withObjects.has(partitionKey(invalidation))).map(({ key }) => key),
-    );
+    this.#withoutObjects = keysWithoutObjects(invalid, invalidations, beganMs);
     return invalid;
-  }
-
-  /**
-   * Writes the missing invalidations for point files that the newest point contradicts. A leader may have stopped before it
-   * could write them. A point contradicts a point file if a later leader epoch of its log begins before the records of the
-   * point file end.
-   */
-  async #invalidatePointFiles(
-    points: readonly PointWithContent[],
-    listed: readonly ListedInvalidation[],
-  ): Promise<ListedInvalidation[]> {
-    const { invalidations, ports } = this.#options;
-    const newest = points.at(-1)!.point;
-    const invalidationsByPartition = Map.groupBy(listed, partitionKey);
-    const olderByPartition = Map.groupBy(
-      points.slice(0, -1).flatMap(({ point }) => point.partitions),
-      partitionKey,
-    );
-    const written: ListedInvalidation[] = [];
-    let image: MetadataImage | undefined;
-    // A partition with an older time was not saved in the newest point, and only repeats an earlier one.
-    for (const saved of newest.partitions.filter(({ timeMs }) => timeMs === newest.timeMs)) {
-      const known = invalidationsByPartition.get(partitionKey(saved)) ?? [];
-      const missing = (olderByPartition.get(partitionKey(saved)) ?? [])
-        .flatMap(pointFileRanges)
-        .filter((range) => invalidationOf(range, known) === undefined)
-        .flatMap((range) => overlapInvalidation(range, saved) ?? []);
-      for (const invalidation of lowestInvalidations(missing)) {
-        const { topicId, index } = saved;
-        image ??= imageOf(newest.metadata);
-        const topic = storedTopic(image.topics, topicId)!.name;
-        written.push(
-          await invalidations.write(
-            { ...invalidation, topicId, index, topic, sinceMs: ports.clock.wall() },
-            this.#keepMs,
-          ),
-        );
-      }
-    }
-    return written;
   }
 
   /**

@@ -17,13 +17,13 @@ import { restoreStateOf } from '../../../core/metadata/feature-records/restore-s
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import type { RemoteObject } from '../rules/object-key.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
-import { pointFileKey } from '../rules/point-key.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import type { BucketEntry } from '../rules/invalid-entries.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { offsetsInLog } from '../leader-history.ts';
 import type { InvalidObject, PointWithContent } from '../rules/invalid-parts.ts';
+import { planDestruction } from '../rules/destruction-plan.ts';
 
 export interface DestructionContext {
   readonly ports: Pick<BrokerPorts, 'timers' | 'crc32c'>;
@@ -57,33 +57,6 @@ function objectObstacle(
   );
 }
 
-/**
- * The newest point needs all its point files, and so does a restore that still downloads. The last point of a topic that is gone needs those that
- * also have records which are not kept.
- */
-function neededPointFiles(
-  { clusterId, image }: DestructionContext,
-  { topicId }: DestroyKeptRecordsRequest,
-  objects: readonly InvalidObject[],
-  points: readonly PointWithContent[],
-): Set<string> {
-  const { plan } = restoreStateOf(image());
-  const last = points.findLast(({ point }) => point.partitions.some((saved) => saved.topicId === topicId));
-  const keptByKey = Map.groupBy(objects, ({ key }) => key);
-  const needed = new Set<string>();
-  for (const one of points) {
-    const needsAll = one === points.at(-1) || one.listed.key === plan;
-    if (!needsAll && one !== last) continue;
-    for (const saved of one.point.partitions.filter((partition) => partition.topicId === topicId))
-      for (const pointFile of saved.files) {
-        const key = pointFileKey(clusterId, saved, pointFile);
-        const first = Math.max(pointFile.baseOffset, saved.startOffset);
-        if (needsAll || keptByKey.get(key)?.some(({ from }) => from <= first) !== true) needed.add(key);
-      }
-  }
-  return needed;
-}
-
 /** Resolves to the obstacle, if there is one. */
 async function destroyFile(
   context: DestructionContext,
@@ -111,35 +84,19 @@ export async function destroyInBucket(
   entries: readonly BucketEntry[],
   points: readonly PointWithContent[],
 ): Promise<DestroyKeptRecordsResponseEntry[]> {
-  const wanted = new Map(request.entries.map((one) => [one.id, one]));
-  const needed = neededPointFiles(
-    context,
-    request,
-    entries.flatMap(({ objects }) => objects),
+  const { plan } = restoreStateOf(context.image());
+  const { files, obstacles } = planDestruction(request, entries, {
+    clusterId: context.clusterId,
+    plan,
     points,
-  );
-  /** By key. Undefined for a file that is destroyed. */
-  const obstacles = new Map<string, string | undefined>();
-  const files = new Map<string, InvalidObject>();
-  for (const { id, objects } of entries)
-    for (const one of objects) {
-      const named = wanted.get(id);
-      if (named === undefined || one.from < named.startOffset || one.end > named.endOffset)
-        obstacles.set(one.key, 'a file also has kept records that were not selected; select them too');
-      else if (needed.has(one.key))
-        obstacles.set(
-          one.key,
-          'the newest restore point of the topic has them; try again after `caudal restore point`',
-        );
-      else files.set(one.key, one);
-    }
+  });
   await processInParallel(
-    [...files.values()].filter(({ key }) => !obstacles.has(key)),
+    files,
     () => changesInFlight,
     async (one) => void obstacles.set(one.key, await destroyFile(context, request, one)),
   );
   const byId = new Map(entries.map(({ id, objects }) => [id, objects.map(({ key }) => obstacles.get(key))]));
-  return Array.from(wanted.keys(), (id) => {
+  return Array.from(new Set(request.entries.map(({ id }) => id)), (id) => {
     const results = byId.get(id) ?? [];
     return {
       id,

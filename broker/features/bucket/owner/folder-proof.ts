@@ -36,8 +36,8 @@ export class FolderProof {
   readonly #options: FolderProofOptions;
   readonly #path: string;
   readonly #text: string;
-  #isProven: boolean;
-  readonly #isCopied: boolean;
+  /** `doubtful`: the folder has no stored place, or only its mount has changed. A reboot and a volume snapshot look the same. */
+  #status: 'proven' | 'doubtful' | 'copied';
 
   constructor(options: FolderProofOptions) {
     const { disk, directory, place, ownerName } = options;
@@ -47,17 +47,18 @@ export class FolderProof {
     this.#path = `${directory}/bucket-place`;
     this.#text = `${identity}\n${place.mount}\nend\n`;
     const stored = unlessDiskFails(() => readTextIfAny(disk, this.#path)) ?? '';
-    this.#isProven = stored === this.#text;
-    this.#isCopied = stored.endsWith('\nend\n') && !stored.startsWith(`${identity}\n`);
+    const isOtherFolder = stored.endsWith('\nend\n') && !stored.startsWith(`${identity}\n`);
+    if (stored === this.#text) this.#status = 'proven';
+    else this.#status = isOtherFolder ? 'copied' : 'doubtful';
   }
 
   get isProven(): boolean {
-    return this.#isProven;
+    return this.#status === 'proven';
   }
 
   /** True if the files come from another folder, or from a cluster of another name, and no term has accepted them yet. */
   get isCopied(): boolean {
-    return this.#isCopied && !this.#isProven;
+    return this.#status === 'copied';
   }
 
   /** `members` is `RestoreState.termMembers`. */
@@ -67,8 +68,8 @@ export class FolderProof {
   }
 
   prove(): void {
-    if (this.#isProven) return;
-    this.#isProven = true;
+    if (this.#status === 'proven') return;
+    this.#status = 'proven';
     unlessDiskFails(() => {
       const file = this.#options.disk.open(this.#path, 'create');
       try {

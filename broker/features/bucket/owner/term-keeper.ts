@@ -19,6 +19,9 @@ import {
   termId,
   termKey,
   waitPeriods,
+  lastHeld,
+  termDuty,
+  nextTermNumber,
 } from '../rules/term.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { type ControllerGate, ProposalError } from '../../../host/controller/controller-gate.ts';
@@ -71,12 +74,8 @@ export class TermKeeper {
 
   get #isDue(): boolean {
     const { ownership, proof } = this.#options.link;
-    const { all, open, ofRivals } = ownership.terms;
-    const { term, termMembers, rival } = this.#state;
-    if (ownership.rival !== undefined) return rival === '' || open.length > 0;
-    if (rival !== '' || ofRivals.length > 0 || !proof.isProven) return true;
-    if (!all.some(({ number, step }) => number === term && step === 'holds')) return true;
-    return !new Set(membersIn(this.#options.metadata.image())).isSubsetOf(new Set(termMembers.split(' ')));
+    const members = membersIn(this.#options.metadata.image());
+    return termDuty(ownership.terms, this.#state, proof.isProven, members) !== 'none';
   }
 
   tick(): void {
@@ -123,7 +122,7 @@ export class TermKeeper {
     if (await this.#findsRival()) return;
     if (this.#state.rival !== '') await this.#note({ rival: '' });
     if (!this.#isDue) return;
-    const holder = link.ownership.terms.all.findLast(({ step }) => step === 'holds');
+    const holder = lastHeld(link.ownership.terms.all);
     const term = await this.#begin();
     if (holder !== undefined && !link.proof.isProven && (await this.#isAnswered(term, holder))) return;
     await this.#write({ ...term, step: 'holds' });
@@ -155,12 +154,8 @@ export class TermKeeper {
     const state = this.#state;
     const open = state.openTerms.split(' ').filter((id) => id !== '');
     if (this.#begun === undefined || open.at(-1) !== termId(this.#begun)) {
-      const numbers = [
-        ...link.ownership.terms.all.map(({ number }) => number),
-        Number.parseInt(open.at(-1) ?? '0'),
-      ];
       const mark = ports.random.uint32().toString(16).padStart(8, '0');
-      this.#begun = { number: Math.max(state.term, ...numbers) + 1, mark };
+      this.#begun = { number: nextTermNumber(state.term, open, link.ownership.terms.all), mark };
       await this.#note({ openTerms: [...open, termId(this.#begun)].slice(-openTermsMax).join(' ') });
     }
     return { ...this.#begun, owner: ownerIn(state), periodMs: link.ownership.periodMs };

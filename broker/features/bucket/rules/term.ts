@@ -84,3 +84,32 @@ export function membersIn({ brokers, keyed }: MetadataImage): string[] {
   const nodes = [...brokers.values(), ...controllersIn(keyed)];
   return [...new Set(nodes.map(({ incarnationId }) => memberName(incarnationId)))];
 }
+
+export const lastHeld = (terms: readonly ListedTerm[]): ListedTerm | undefined =>
+  terms.findLast(({ step }) => step === 'holds');
+
+/**
+ * Tells the active controller what it must do. With `yield`, it withdraws its open terms, and notes the rival in the metadata. `isProven` is
+ * false while its data folder may have been copied. `members` are the registered processes.
+ */
+export function termDuty(
+  { all, open, ofRivals }: SortedTerms,
+  { term, termMembers, rival }: Pick<RestoreState, 'term' | 'termMembers' | 'rival'>,
+  isProven: boolean,
+  members: readonly string[],
+): 'none' | 'yield' | 'begin' {
+  if (lastHeld(ofRivals) !== undefined) return rival === '' || open.length > 0 ? 'yield' : 'none';
+  // The noted rival is gone, a rival waits for an answer, or this cluster must ask.
+  if (rival !== '' || ofRivals.length > 0 || !isProven) return 'begin';
+  if (!all.some(({ number, step }) => number === term && step === 'holds')) return 'begin';
+  // A process gets its proof from a term that names it.
+  return new Set(members).isSubsetOf(new Set(termMembers.split(' '))) ? 'none' : 'begin';
+}
+
+/** A new term follows the held one, the open ones, and those of rivals. */
+export const nextTermNumber = (
+  held: number,
+  openIds: readonly string[],
+  listed: readonly ListedTerm[],
+): number =>
+  Math.max(held, Number.parseInt(openIds.at(-1) ?? '0'), ...listed.map(({ number }) => number)) + 1;

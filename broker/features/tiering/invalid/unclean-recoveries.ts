@@ -10,8 +10,8 @@
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - A log is *continued* if it was emptied and restarted at the end of the objects. Only the next checkpoint of the
 //   disk stores that new position.
-// A cluster is *superseded* if the bucket has a restore point that its metadata does not know, for example because
-// another cluster was restored from it. It must then change no object.
+// - A cluster is *superseded* if the bucket has a restore point that its metadata does not know, for example because
+//   another cluster was restored from it. It must then change no object.
 
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -19,12 +19,7 @@ import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../../core/metadata/feature-records/fold.ts';
 import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
-import {
-  historyBefore,
-  invalidationsOfNewEpoch,
-  isUndone,
-  type LogHistory,
-} from '../../bucket/rules/invalidation.ts';
+import { historyBefore, isUndone, type LogHistory } from '../../bucket/rules/invalidation.ts';
 import { type LostMarker, markerBatches } from '../../bucket/rules/open-transactions.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BrokerPorts } from '../../../ports.ts';
@@ -41,6 +36,8 @@ import {
   findLostMarkers,
   historyOfLog,
 } from './log-continuation.ts';
+import { assert } from '../../../../common/base/assert.ts';
+import { type ElectionPhase, electionWait, invalidationsOfElection } from '../rules/unclean-election.ts';
 
 export interface UncleanRecoveriesOptions extends ContinuationContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
@@ -60,14 +57,11 @@ interface Recovery {
   readonly beganAt: number;
   /** Set when the end of the log is final. It resolves after the first attempt to write the invalidations. */
   invalidationAttempt: Promise<void> | undefined;
-  mayLead: boolean;
-  /** The log has all outcomes that the objects know. */
-  isCompared?: true;
-  hasWarned?: true;
+  phase: ElectionPhase;
+  /** The wait for the outcome of a transaction is logged once. */
+  hasWarned: boolean;
 }
 
-/** A topic that is not tiered seldom has objects, so its election waits only this long. */
-const untieredWaitMs = 5_000;
 const pollMs = 50;
 const retryMsMax = 2_000;
 const comparisonsMax = 16;
@@ -94,11 +88,19 @@ export class UncleanRecoveries {
   mayLead(replica: Replica, epoch: number): boolean {
     const { ports, replicas, hasObjects, track } = this.#options;
     const known = this.#recoveries.get(replica);
-    if (known?.epoch === epoch) return known.mayLead;
+    if (known?.epoch === epoch) return known.phase === 'leading';
     if (!hasObjects()) return true;
     const topic = replicas.storedTopic(replica.stored.log.topicId)!;
     const beganAt = ports.clock.monotonic();
-    const recovery = { topic, replica, epoch, beganAt, invalidationAttempt: undefined, mayLead: false };
+    const recovery: Recovery = {
+      topic,
+      replica,
+      epoch,
+      beganAt,
+      invalidationAttempt: undefined,
+      phase: 'comparing',
+      hasWarned: false,
+    };
     this.#recoveries.set(replica, recovery);
     this.#waiting.add(recovery);
     track(this.#run(recovery));
@@ -112,26 +114,25 @@ export class UncleanRecoveries {
 
   /** Called once a second. It ends the waits that have reached their limit, also during a request to the bucket. */
   tick(): void {
-    const { ports, config } = this.#options;
     for (const recovery of this.#waiting) {
-      const { topic, replica, beganAt } = recovery;
-      const limitMs = this.needsBucket(topic, replica) ? config().caudalRemoteElectionWaitMs : untieredWaitMs;
-      if (!this.#isCurrent(recovery)) this.#waiting.delete(recovery);
-      else if (limitMs >= 0 && ports.clock.monotonic() - beganAt >= limitMs && this.#isSaved(replica))
-        this.#onLimit(recovery);
+      if (this.#isCurrent(recovery)) this.#checkWait(recovery);
+      else this.#waiting.delete(recovery);
     }
   }
 
-  /** An object may have the records of an open transaction, with its outcome. A leader without the bucket could give them the other one. */
-  #onLimit(recovery: Recovery): void {
+  #checkWait(recovery: Recovery): void {
     const { ports, config } = this.#options;
-    const { topic, replica } = recovery;
+    const { topic, replica, phase, beganAt } = recovery;
     const { producers, name: partition } = replica.stored.log;
-    const needsOutcome =
-      !recovery.isCompared &&
-      producers.transactions.firstOpen !== undefined &&
-      this.needsBucket(topic, replica);
-    if (!needsOutcome || config().caudalRemoteElectionOpenTransactionsEnable) return this.#release(recovery);
+    const waiting = {
+      phase,
+      waitedMs: ports.clock.monotonic() - beganAt,
+      needsBucket: this.needsBucket(topic, replica),
+      hasOpenTransaction: producers.transactions.firstOpen !== undefined,
+    };
+    const wait = electionWait(waiting, config());
+    if (wait === 'within-limit' || !this.#isSaved(replica)) return;
+    if (wait === 'over') return this.#release(recovery);
     if (!recovery.hasWarned)
       ports.logger.error(
         'an elected replica needs the bucket for the outcome of an open transaction; see caudal.remote.election.open.transactions.enable',
@@ -171,7 +172,7 @@ export class UncleanRecoveries {
     return this.#comparisons.run(() => find(this.#options, { log, firstEpoch, endEpoch }));
   }
 
-  /** True if the bucket may have the only copy of records of this partition. */
+  /** True if some records of this partition may be only in the bucket. */
   needsBucket({ name, config }: HostedTopic, { stored }: Replica): boolean {
     return !isInternalTopic(name) && (config.remoteStorageEnable || stored.log.hasRemoteRecords);
   }
@@ -184,7 +185,7 @@ export class UncleanRecoveries {
   }
 
   #isWaiting(recovery: Recovery): boolean {
-    return !recovery.mayLead && this.#isCurrent(recovery);
+    return recovery.phase !== 'leading' && this.#isCurrent(recovery);
   }
 
   /**
@@ -215,7 +216,7 @@ export class UncleanRecoveries {
         if (continuation !== undefined && this.#isWaiting(recovery))
           await this.#continue(recovery, continuation);
         else if (markers.length > 0 && this.#isWaiting(recovery)) this.#appendMarkers(recovery, markers);
-        recovery.isCompared = true;
+        if (recovery.phase === 'comparing') recovery.phase = 'compared';
         break;
       } catch (error) {
         if (!(error instanceof ObjectStoreError || error instanceof DiskError)) throw error;
@@ -242,6 +243,7 @@ export class UncleanRecoveries {
     const { ports, replicas } = this.#options;
     const { stored } = replica;
     const { name: partition, logEndOffset } = stored.log;
+    assert(recovery.phase === 'comparing', 'a log is continued only before its replica leads');
     this.#unsaved.add(replica);
     await replica.rewrite(async () => {
       await replicas.store.truncator.restartAt(
@@ -282,9 +284,10 @@ export class UncleanRecoveries {
 
   /** Lets the replica lead. If its invalidations are not written yet, that goes on in the background. */
   #release(recovery: Recovery): void {
+    assert(recovery.phase !== 'leading', 'an election releases its replica once');
     void this.#beginInvalidations(recovery);
     this.#waiting.delete(recovery);
-    recovery.mayLead = true;
+    recovery.phase = 'leading';
     recovery.replica.onRewritten();
   }
 
@@ -309,18 +312,12 @@ export class UncleanRecoveries {
       topic: topic.name,
       sinceMs: ports.clock.wall(),
     };
-    // `tail` invalidates the records after the end of this log. `missedEpochs` invalidates the records of leader epochs
-    // that this log has missed, also below its end.
-    // An emptied log has no last record. Only a leader after a loss can have written other records below its end.
-    const lastEpoch = history.epochs.at(-1)?.epoch ?? -1;
     const { losses = [] } = topic.image.partitions[replica.partition] ?? {};
-    const firstMissed = losses.find(({ leaderEpoch }) => leaderEpoch > lastEpoch)?.leaderEpoch ?? epoch;
-    const { tail, missedEpochs } = invalidationsOfNewEpoch(history, epoch, firstMissed - 1);
+    const due = invalidationsOfElection(history, epoch, losses);
     this.#unwrittenInvalidations.add(recovery);
     for (let failures = 0; !calls.isClosed && ownership.problem?.reason !== 'superseded'; failures++) {
       try {
-        // `tail` comes last, because a later leader takes it as the proof that this loss has its invalidations.
-        for (const invalidation of [missedEpochs, tail].filter((one) => one !== undefined))
+        for (const invalidation of due)
           await invalidations.write({ ...invalidation, ...place }, config().caudalKeptRecordsMs);
         for (const invalidation of await invalidations.list(topic.id, replica.partition))
           if (invalidation.endEpoch < epoch && isUndone(invalidation, history))

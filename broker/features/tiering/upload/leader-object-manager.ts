@@ -26,7 +26,6 @@ import { generationOf, leaderEpochJump } from '../../../core/metadata/feature-re
 import { type ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
 import { copyLag, isTiered, isUploadDue, mayUpload } from '../rules/tiering-rules.ts';
 import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
-import { bucketLimits } from '../../../limits.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
@@ -40,11 +39,15 @@ import type { PartitionLeader } from '../../../host/replication/partition-leader
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { BucketCheck } from '../../bucket/bucket-check.ts';
 import type { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
-import { type Garbage, KeptObjects } from '../invalid/kept-objects.ts';
+import { KeptObjects } from '../invalid/kept-objects.ts';
 import type { ObjectDamages } from '../object-damages.ts';
 import { hasOtherRecords, type ObjectMatchContext } from './object-match.ts';
-import { assertDeletable, mayDeleteInvalid, type ObjectSurvey, surveyObjects } from './object-survey.ts';
+import { assertDeletable, mayDeleteInvalid, surveyObjects } from './object-survey.ts';
 import type { UploadedObject } from './object-uploads.ts';
+import { DeletionDelay } from '../rules/deletion-delay.ts';
+import type { Garbage } from '../rules/keeping-judge.ts';
+import { ListingSchedule } from '../rules/listing-schedule.ts';
+import type { ObjectSurvey } from '../rules/object-sorter.ts';
 
 /** The services that all partitions led by this broker share. */
 export interface ObjectManagerContext extends ObjectMatchContext {
@@ -74,22 +77,29 @@ export interface ManagedPartition {
   readonly damages: ObjectDamages;
 }
 
-type Job = () => Promise<void>;
+/** An upload is `cancelled` if the log has changed under it, or if it is no longer wanted. */
+type Job = () => Promise<void | 'cancelled'>;
 
-/** The minimum time between two listings. */
-const listingRestMs = 10_000;
-/** While objects are missing, the listing is repeated at this interval. */
-const gapListingMs = 30_000;
-const deletionRetryMs = 60_000;
+type ManagerActivity =
+  | { readonly kind: 'idle' | 'working' }
+  | { readonly kind: 'backing-off'; readonly until: number };
+
+/** The knowledge of a leader about its objects. */
+type KnownObjects =
+  | { readonly kind: 'unlisted' }
+  /** `guest`: this cluster could not write at the listing. That may have shown objects of another owner, which are gone by now. */
+  | { readonly kind: 'own' | 'guest'; readonly summary: ObjectSummary; readonly damagedFrom: number };
+
+const cancelledUploadRestMs = 1_000;
 const deletionsInFlight = 4;
 
 export class LeaderObjectManager {
   readonly place: ManagedPartition;
-  /** Undefined until the objects are listed. */
-  summary: ObjectSummary | undefined;
-  /** Of the `ObjectSurvey` that has made the summary. */
-  damagedFrom: number = Infinity;
   readonly #context: ObjectManagerContext;
+  readonly #schedule = new ListingSchedule();
+  readonly #deletionDelay = new DeletionDelay();
+  #known: KnownObjects = { kind: 'unlisted' };
+  #activity: ManagerActivity = { kind: 'idle' };
   /** Records below this offset are uploaded at once, whatever their size, their age or the copy lag. */
   #urgentEnd = 0;
   /** The pending calls of `untilUploaded`. */
@@ -98,28 +108,18 @@ export class LeaderObjectManager {
   #pendingSince: number | undefined;
   /** The uploaded offsets that followers were last told. */
   #told: ValidOffsets | undefined;
-  /** The confirmed log start offset as it was at least `file.delete.delay.ms` ago. */
-  #agedStart = 0;
-  /** The value that becomes `#agedStart` when the delay has passed. */
-  #agingStart = { offset: 0, since: -Infinity };
-  /** The time of the last listing, the version of the damages at that time, and two results of its `ObjectSurvey`. */
-  #listed = { at: -Infinity, damages: 0, firstEnd: Infinity, hasInvalid: false };
-  /** The time of a planned listing. It finds the objects that a delayed put or a failed deletion has left behind. */
-  #listAgainAt = Infinity;
   /** The objects that the last listing has chosen for deletion. */
   #garbage: Garbage[] = [];
   /** The invalid objects that the last listing has found, and that must stay. */
   #kept: KeptObjects | undefined;
   /** The key of the last object that was verified, which needs no second read. */
   #verifiedKey: string | undefined;
+  /** The valid object with the highest offsets. The next upload continues its open transactions. */
   #newest: UploadedObject | undefined;
   /** The keys of the objects that had a wrong checksum when they were read back. */
   readonly #corruptKeys = new Set<string>();
-  /** True if this cluster could not write at the last listing. That may have shown objects of another owner, which are gone by now. */
-  #isListedAsGuest = false;
-  #isBusy = false;
+  /** The failed jobs since the last success. */
   #failures = 0;
-  #retryAt = -Infinity;
 
   constructor(context: ObjectManagerContext, place: ManagedPartition) {
     this.#context = context;
@@ -128,6 +128,16 @@ export class LeaderObjectManager {
 
   get #now(): number {
     return this.#context.ports.clock.monotonic();
+  }
+
+  /** Undefined until the objects are listed. */
+  get summary(): ObjectSummary | undefined {
+    return this.#known.kind === 'unlisted' ? undefined : this.#known.summary;
+  }
+
+  /** The first offset of the listed objects that seem damaged, or Infinity. */
+  get damagedFrom(): number {
+    return this.#known.kind === 'unlisted' ? Infinity : this.#known.damagedFrom;
   }
 
   get isTiered(): boolean {
@@ -150,11 +160,11 @@ export class LeaderObjectManager {
 
   /** Like `uploaded`, but undefined while the objects may be those of another owner. */
   get ownUploaded(): ValidOffsets | undefined {
-    return this.#isListedAsGuest ? undefined : this.uploaded;
+    return this.#known.kind === 'guest' ? undefined : this.uploaded;
   }
 
   get #isListingOutdated(): boolean {
-    return this.#isListedAsGuest && this.#context.mayWrite();
+    return this.#known.kind === 'guest' && this.#context.mayWrite();
   }
 
   /** Offsets that are neither on this disk nor in an object. */
@@ -196,13 +206,7 @@ export class LeaderObjectManager {
   tick(): void {
     const { leader, topic } = this.place;
     this.summary?.forgetBelow(leader.stored.log.logStartOffset);
-    // Objects below the log start are deleted only after a delay. Readers may still download them, and a replica that
-    // has just joined the ISR may not know the start yet.
-    if (this.#now - this.#agingStart.since >= topic.config.fileDeleteDelayMs) {
-      this.#agedStart = this.#agingStart.offset;
-      if (this.#confirmedStart !== this.#agedStart)
-        this.#agingStart = { offset: this.#confirmedStart, since: this.#now };
-    }
+    this.#deletionDelay.tick(this.#now, this.#confirmedStart, topic.config.fileDeleteDelayMs);
     this.#publish();
     this.#work();
   }
@@ -221,7 +225,7 @@ export class LeaderObjectManager {
   /** Objects that end at or below this offset may be deleted. */
   get #deletableBelow(): number {
     if (this.#context.awaitsInvalidations(this.place.leader.stored.log)) return 0;
-    return Math.min(this.#agedStart, this.#confirmedStart);
+    return this.#deletionDelay.deletableBelow(this.#confirmedStart);
   }
 
   get #hasEnded(): boolean {
@@ -256,38 +260,43 @@ export class LeaderObjectManager {
   /** Begins the next job, unless a job or a back-off is running. */
   #work(): void {
     const end = this.#pendingEnd();
-    if (this.#isBusy || this.#now < this.#retryAt) return;
+    const activity = this.#activity;
+    if (activity.kind === 'working' || (activity.kind === 'backing-off' && this.#now < activity.until))
+      return;
     const job = this.#nextJob(end);
     if (job !== undefined) this.#context.track(this.#run(job));
   }
 
   async #run(job: Job): Promise<void> {
-    this.#isBusy = true;
+    assert(this.#activity.kind !== 'working', 'a partition runs one job at a time');
+    this.#activity = { kind: 'working' };
+    let restMs: number;
     try {
-      await job();
+      restMs = (await job()) === 'cancelled' ? cancelledUploadRestMs : 0;
       this.#failures = 0;
     } catch (error) {
-      this.#onFailure(error);
+      restMs = this.#onFailure(error);
     }
-    this.#isBusy = false;
+    this.#activity = restMs > 0 ? { kind: 'backing-off', until: this.#now + restMs } : { kind: 'idle' };
     this.#publish();
     this.#work();
   }
 
-  #onFailure(error: unknown): void {
+  /** Returns the time until the next job. */
+  #onFailure(error: unknown): number {
     const { ports, calls, check } = this.#context;
     const { log } = this.place.leader.stored;
     if (
       !(error instanceof ObjectStoreError || error instanceof DiskError || error instanceof CorruptLogError)
     )
       throw error;
-    if (this.#hasEnded) return;
+    if (this.#hasEnded) return 0;
     if (error instanceof CorruptLogError) log.quarantine(error);
     // `BucketCheck` logs a problem of the whole bucket once, so the partitions do not repeat it.
     if (this.#failures === 3 && check.problem === undefined)
       ports.logger.error('a partition cannot use the bucket', { log: log.name, reason: error.message });
-    this.#retryAt = this.#now + calls.backOffMs(this.#failures++);
-    this.#listAgainAt = Math.min(this.#listAgainAt, this.#now + bucketLimits.lateRequestMs);
+    this.#schedule.onFailedRequest(this.#now);
+    return calls.backOffMs(this.#failures++);
   }
 
   /**
@@ -324,7 +333,7 @@ export class LeaderObjectManager {
   }
 
   #nextJob(pendingEnd: number | undefined): Job | undefined {
-    const { check, listings, mayWrite, config, isDiskFilling } = this.#context;
+    const { check, listings, mayWrite } = this.#context;
     const {
       stored: { log },
       leaderEpoch,
@@ -341,7 +350,12 @@ export class LeaderObjectManager {
       return () => kept.correctInvalidations(this.place.topic.name);
     if (this.#garbage.length > 0) return () => this.#delete();
     if (this.#needsListing()) return () => listings.run(() => this.#list());
-    if (pendingEnd === undefined || !this.#mayUpload) return undefined;
+    return pendingEnd !== undefined && this.#mayUpload ? this.#dueUpload(pendingEnd) : undefined;
+  }
+
+  #dueUpload(pendingEnd: number): Job | undefined {
+    const { config, isDiskFilling } = this.#context;
+    const { log } = this.place.leader.stored;
     const from = this.uploaded!.end;
     const bytes = bytesBetween(log, from, pendingEnd);
     const pace = {
@@ -355,19 +369,16 @@ export class LeaderObjectManager {
   }
 
   #needsListing(): boolean {
-    const { at, damages, firstEnd, hasInvalid } = this.#listed;
-    if (this.summary === undefined || this.#isListingOutdated) return true;
-    if (this.#now - at < listingRestMs) return false;
-    if (this.#now >= this.#listAgainAt || damages !== this.place.damages.version) return true;
-    // An administrator may put a missing object back.
-    if (this.#now - at >= gapListingMs && this.gaps.length > 0) return true;
-    const below = this.#deletableBelow;
-    return (
-      this.#context.mayWrite() &&
-      (firstEnd <= below ||
-        this.#kept?.hasExpired === true ||
-        (hasInvalid && mayDeleteInvalid(this.place.leader, below)))
-    );
+    if (this.#known.kind === 'unlisted' || this.#isListingOutdated) return true;
+    const deletableBelow = this.#deletableBelow;
+    return this.#schedule.isDue(this.#now, {
+      damagesVersion: this.place.damages.version,
+      hasGaps: this.gaps.length > 0,
+      mayWrite: this.#context.mayWrite(),
+      deletableBelow,
+      hasEndedPeriod: this.#kept?.hasExpired === true,
+      deletesInvalid: mayDeleteInvalid(this.place.leader, deletableBelow),
+    });
   }
 
   async #list(): Promise<void> {
@@ -387,27 +398,25 @@ export class LeaderObjectManager {
     if (this.#hasEnded) return;
     // A foreign object is newer than this log: another leader has taken over, or the disks are older than the bucket.
     if (survey.foreign !== undefined) {
-      this.summary = undefined;
+      this.#known = { kind: 'unlisted' };
       throw new ObjectStoreError('other', `the object ${survey.foreign} is newer than the log`);
     }
     if (!(await this.#isVerified(survey))) return this.#list();
-    if (this.summary === undefined) await this.#requireOwn(survey);
+    if (this.#known.kind === 'unlisted') await this.#requireOwn(survey);
     if (this.#hasEnded) return;
     const { summary, firstEnd, hasInvalid } = survey;
     const garbage = kept.sift(survey.garbage, summary, this.#context.metadata.image(), this.place.topic);
     // A put of the former leader may still arrive, so the first listing is repeated later.
-    const mayBeLate = this.summary === undefined && (this.isTiered || firstEnd < Infinity || kept.count > 0);
-    if (this.#now >= this.#listAgainAt) this.#listAgainAt = Infinity;
-    if (mayBeLate) this.#listAgainAt = this.#now + bucketLimits.lateRequestMs;
+    const mayBeLate =
+      this.#known.kind === 'unlisted' && (this.isTiered || firstEnd < Infinity || kept.count > 0);
+    this.#schedule.onListed(this.#now, { damagesVersion: version, firstEnd, hasInvalid }, mayBeLate);
     if (kept.count > (this.#kept?.count ?? 0)) kept.log(this.place.topic.name);
     this.#kept = kept;
     if (survey.newest?.key !== this.#newest?.key) this.#newest = survey.newest;
     const gapsBefore = this.gaps.length;
-    this.summary = summary;
-    this.damagedFrom = survey.damagedFrom;
-    this.#isListedAsGuest = wasGuest || !this.#context.mayWrite();
+    const kind = wasGuest || !this.#context.mayWrite() ? 'guest' : 'own';
+    this.#known = { kind, summary, damagedFrom: survey.damagedFrom };
     this.#garbage = garbage;
-    this.#listed = { at: this.#now, damages: version, firstEnd, hasInvalid };
     if (this.gaps.length > gapsBefore)
       this.#context.ports.logger.error('records are missing in the bucket; check caudal.remote.url', {
         log: leader.stored.log.name,
@@ -443,13 +452,13 @@ export class LeaderObjectManager {
   /** Deletes the garbage. A failure only plans another listing, so that its back-off does not delay the uploads. */
   async #delete(): Promise<void> {
     const { calls, mayWrite } = this.#context;
+    assert(
+      this.#kept?.hasWrongInvalidations !== true || !mayWrite(),
+      'missing invalidations are written before any deletion',
+    );
     const remove = ({ object, reason }: Garbage): Promise<void> =>
       calls.retry(3, async () => {
-        if (this.#hasEnded || !mayWrite()) {
-          // This forces another listing, which finds the skipped objects again.
-          this.#listed.firstEnd = 0;
-          return;
-        }
+        if (this.#hasEnded || !mayWrite()) return this.#schedule.onSkippedDeletion();
         assertDeletable(this.place.leader, object);
         await calls.delete(object.key, reason);
       });
@@ -457,11 +466,11 @@ export class LeaderObjectManager {
       await processInParallel(this.#garbage.splice(0), () => deletionsInFlight, remove);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
-      this.#listAgainAt = Math.min(this.#listAgainAt, this.#now + deletionRetryMs);
+      this.#schedule.onFailedDeletion(this.#now);
     }
   }
 
-  async #upload(from: number, end: number, bytes: number): Promise<void> {
+  async #upload(from: number, end: number, bytes: number): ReturnType<Job> {
     const { uploads, calls } = this.#context;
     const { log } = this.place.leader.stored;
     const beganAt = this.#now;
@@ -469,17 +478,12 @@ export class LeaderObjectManager {
     const isWanted = (): boolean => this.#mayUpload;
     const order = { log, prefix: this.place.prefix, from, end, bytes, previous: this.#newest, isWanted };
     const object = await uploads.upload(order);
-    // A put that has failed may still be stored later, and leave a second object with these offsets.
-    if (calls.failedPuts > errorsBefore)
-      this.#listAgainAt = Math.min(this.#listAgainAt, this.#now + bucketLimits.lateRequestMs);
-    if (object === undefined) {
-      this.#retryAt = this.#now + 1_000;
-      return;
-    }
+    if (calls.failedPuts > errorsBefore) this.#schedule.onFailedRequest(this.#now);
+    if (object === undefined) return 'cancelled';
     assert(object.baseOffset === from && object.endOffset <= end, 'an object has only stable records');
     this.#verifiedKey = object.key;
     this.#newest = object;
-    this.#listed.firstEnd = Math.min(this.#listed.firstEnd, object.endOffset);
+    this.#schedule.onUploaded(object.endOffset);
     const valid = validOffsets(object, log.epochs.starts, log.logStartOffset);
     if (valid !== undefined) this.summary!.add(spanOf(object, valid, log.config.messageTimestampAfterMaxMs));
     if (this.uploaded!.end <= from)

@@ -1,24 +1,17 @@
-// Lists all objects of a partition, page by page. It builds the summary of the valid ones, and finds the garbage that
-// the leader may delete. Garbage is an object that ends at or below a confirmed log start offset, or an invalid one of
-// an earlier leader epoch. An object of a later epoch is never garbage, nor is an invalid one whose period has not
-// ended.
+// Lists all objects of a partition, page by page, for `../rules/object-sorter.ts`. It also asserts the results against the log itself.
 //
-// The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
-// (`broker/features/bucket/rules/object-summary.ts`).
-//
-// An object is *valid* for the offsets at which the log has the object's leader epoch. An *invalid* object has records
-// that an unclean election or a restore has removed. It may be their last copy, so it is kept for a *period*,
-// `caudal.kept.records.ms`.
+// An object is *valid* for the offsets at which the log has the object's leader epoch. An *invalid* object has records that an unclean
+// election or a restore has removed. They may exist nowhere else, so the object is kept for `caudal.kept.records.ms`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
-import { ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
-import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
+import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 import type { KeptObjects } from '../invalid/kept-objects.ts';
 import { leaderHistory, offsetsInLog } from '../../bucket/leader-history.ts';
+import { type ObjectSurvey, ObjectSorter } from '../rules/object-sorter.ts';
 
 export interface SurveyOrder {
   readonly leader: PartitionLeader;
@@ -29,34 +22,6 @@ export interface SurveyOrder {
   /** Collects the invalid objects that must stay. Each survey needs a new instance. */
   readonly kept: KeptObjects;
 }
-
-export interface ObjectSurvey {
-  readonly summary: ObjectSummary;
-  /** The objects to delete. The list is limited, so a later survey may find more. */
-  readonly garbage: RemoteObject[];
-  /** The valid object with the highest valid offset. */
-  newest: (RemoteObject & { readonly validEnd: number }) | undefined;
-  /** The valid object that was uploaded first, among those whose first record is still on this disk. */
-  oldestOnDisk: RemoteObject | undefined;
-  /**
-   * The lowest end offset of the objects that are neither garbage nor kept, or Infinity. When the confirmed log start
-   * reaches it, another survey is due.
-   */
-  firstEnd: number;
-  /** The first offset of the valid objects that seem damaged, or Infinity. The summary lacks them, but nobody has deleted them. */
-  damagedFrom: number;
-  /** Those of them that have the right size. */
-  readonly suspects: RemoteObject[];
-  /** True if invalid objects remain whose period has ended, but that are not in `garbage` yet. */
-  hasInvalid: boolean;
-  /**
-   * The key of an object that is newer than this log. Another leader has taken over, or the disks are older than the
-   * bucket.
-   */
-  foreign: string | undefined;
-}
-
-const garbageMax = 1_000;
 
 /**
  * True if every replica has the history of this leader. Then no election, not even an unclean one, can make an invalid
@@ -94,61 +59,28 @@ export function assertValid(
 
 /** Rejects with ObjectStoreError. */
 export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Promise<ObjectSurvey> {
-  const { leader, prefix, confirmedStart, kept } = order;
+  const { leader, prefix, confirmedStart, kept, isDamaged } = order;
   const { log } = leader.stored;
   const { logStartOffset } = log;
   const history = leaderHistory(leader);
   const deletesInvalid = mayDeleteInvalid(leader, confirmedStart);
-  const invalid: RemoteObject[] = [];
-  const survey: ObjectSurvey = {
-    summary: new ObjectSummary(),
-    garbage: [],
-    newest: undefined,
-    oldestOnDisk: undefined,
-    firstEnd: Infinity,
-    damagedFrom: Infinity,
-    suspects: [],
-    hasInvalid: false,
-    foreign: undefined,
-  };
+  const sorter = new ObjectSorter({
+    leaderEpoch: leader.leaderEpoch,
+    history,
+    logStartOffset,
+    confirmedStart,
+    deletesInvalid,
+    isDamaged,
+  });
   for await (const page of calls.objects(prefix, 0, 1_000)) {
     await kept.prepare(page, history, confirmedStart);
     if (leader.hasEnded || log.closed) break;
     for (const object of page) {
-      const { key, leaderEpoch, endOffset } = object;
-      if (
-        leaderEpoch > leader.leaderEpoch ||
-        (leaderEpoch === leader.leaderEpoch && endOffset > log.logEndOffset)
-      ) {
-        survey.foreign = key;
-        continue;
-      }
-      // `judge` returns true for an invalid object that must stay. `prepare` has listed what it needs to know.
+      if (!sorter.admits(object, log)) continue;
       const isKept = kept.judge(object, history);
-      if (endOffset <= confirmedStart && !isKept && survey.garbage.length < garbageMax) {
-        survey.garbage.push(object);
-        continue;
-      }
-      if (!isKept) survey.firstEnd = Math.min(survey.firstEnd, endOffset);
-      const valid = validOffsets(object, history, logStartOffset);
-      if (valid === undefined) {
-        if (!isKept && endOffset > logStartOffset && invalid.length <= garbageMax) invalid.push(object);
-      } else if (object.isWhole && !order.isDamaged(key)) {
-        assertValid(leader, object, valid);
-        survey.summary.add(spanOf(object, valid, log.config.messageTimestampAfterMaxMs));
-        const isOlder = object.uploadTime < (survey.oldestOnDisk?.uploadTime ?? Infinity);
-        if (isOlder && object.baseOffset >= log.localStartOffset) survey.oldestOnDisk = object;
-        if (valid.end > (survey.newest?.validEnd ?? 0)) survey.newest = { ...object, validEnd: valid.end };
-      } else {
-        survey.damagedFrom = Math.min(survey.damagedFrom, valid.from);
-        if (object.isWhole) survey.suspects.push(object);
-      }
+      const valid = sorter.add(object, isKept, log);
+      if (valid !== undefined) assertValid(leader, object, valid);
     }
   }
-  // If the valid objects have a gap, the leader epochs of the log may be wrong. Invalid objects could then be the only
-  // copy, so they stay.
-  const isWhole = survey.summary.gaps(logStartOffset, log.localStartOffset).length === 0;
-  if (deletesInvalid && isWhole) survey.garbage.push(...invalid.splice(0, garbageMax));
-  survey.hasInvalid = invalid.length > 0 && isWhole;
-  return survey;
+  return sorter.finish(log);
 }

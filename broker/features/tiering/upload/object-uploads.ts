@@ -8,14 +8,7 @@ import type { Offset } from '../../../../common/base/brand.ts';
 import { type Chunk, type ChunkPool, releaseChunks } from '../../../../common/base/chunk.ts';
 import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
-import { batchBytes, batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
-import {
-  decodeTrailer,
-  describeBlock,
-  encodeTrailer,
-  type ObjectBlock,
-  type OpenTransaction,
-} from '../../bucket/rules/object-format.ts';
+import { decodeTrailer, encodeTrailer, type OpenTransaction } from '../../bucket/rules/object-format.ts';
 import { objectKey, type RemoteObject } from '../../bucket/rules/object-key.ts';
 import { openAfter } from '../../bucket/rules/open-transactions.ts';
 import { type BucketLimits, bucketLimitsWithin } from '../../../limits.ts';
@@ -28,6 +21,8 @@ import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 import type { BucketCheck } from '../../bucket/bucket-check.ts';
 import { downloadIntact } from '../../bucket/intact-download.ts';
 import type { TransferRate } from '../transfer-rate.ts';
+import { ObjectDraft } from '../rules/object-draft.ts';
+import { uploadBlockBytes, UploadMemory } from '../rules/upload-memory.ts';
 
 export interface ObjectUploadsOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'memoryBytesMax'>;
@@ -58,49 +53,23 @@ export interface UploadOrder {
   readonly isWanted: () => boolean;
 }
 
-/** The object that an upload has read so far. */
-interface Content {
-  readonly parts: Uint8Array[];
-  /** The pooled buffers that hold `parts`. */
-  readonly chunks: Chunk[];
-  readonly blocks: ObjectBlock[];
-  leaderEpoch: number | undefined;
-  endOffset: number;
-  /** From here to `endOffset`, the object has only transaction markers. */
-  dataEndOffset: number;
-  crc: number;
-}
-
-const blockBytes = 1 << 20;
 const readBackBytes = 8 << 20;
-/** Each upload reserves at least this fraction of the memory for uploads, so at most this many run at once. */
-const uploadsMax = 16;
 /**
  * After this many failed puts, an upload gives its memory to the next partition. Its own partition must queue again.
  */
 const attempts = 4;
-
-/** Returns the batches before the first one whose leader epoch is not `epoch`. */
-function ofEpoch(batches: Uint8Array, epoch: number): Uint8Array {
-  let end = 0;
-  while (end < batches.length && Math.max(0, batchLeaderEpoch(batches, end)) === epoch)
-    end += batchBytes(batches, end);
-  return batches.subarray(0, end);
-}
 
 export class ObjectUploads {
   readonly limits: BucketLimits;
   readonly #options: ObjectUploadsOptions;
   /** An upload runs a fifth of the time once producers write a tenth of its bytes meanwhile. */
   readonly #pace: CatchUpPace;
-  /** The uploads that wait for memory, in the order of their arrival. */
-  readonly #waiting: { readonly bytes: number; readonly admit: () => void }[] = [];
-  #freeBytes: number;
+  readonly #memory: UploadMemory;
 
   constructor(options: ObjectUploadsOptions) {
     this.#options = options;
     this.limits = bucketLimitsWithin(options.ports.memoryBytesMax);
-    this.#freeBytes = this.limits.uploadBytesMax;
+    this.#memory = new UploadMemory(this.limits);
     this.#pace = new CatchUpPace(options.ports.clock, { producedWeight: 40, pauseFactorMax: 4 });
   }
 
@@ -109,85 +78,52 @@ export class ObjectUploads {
    * Rejects with ObjectStoreError, DiskError and CorruptLogError.
    */
   async upload(order: UploadOrder): Promise<UploadedObject | undefined> {
-    const { objectBytesMax, uploadBytesMax } = this.limits;
-    // The reservation is twice the estimate, because the pooled buffer of a block may be half empty.
-    const bytes = Math.min(
-      objectBytesMax,
-      Math.max(uploadBytesMax / uploadsMax, 2 * (order.bytes + blockBytes)),
-    );
-    await new Promise<void>((admit) => {
-      this.#waiting.push({ bytes, admit });
-      this.#admit();
-    });
+    const bytes = this.#memory.reservationFor(order.bytes);
+    await new Promise<void>((admit) => this.#memory.reserve(bytes, admit));
     const { log, from } = order;
-    const leaderEpoch = log.epochs.epochFor(from as Offset);
-    const content = {
-      parts: [],
-      chunks: [],
-      blocks: [],
-      leaderEpoch,
-      endOffset: from,
-      dataEndOffset: from,
-      crc: 0,
-    };
+    const draft = new ObjectDraft(from, log.epochs.epochFor(from as Offset), this.#options.ports.crc32c);
+    const held: Chunk[] = [];
     try {
-      return (await this.#read(order, content, bytes)) ? await this.#put(order, content) : undefined;
+      return (await this.#read(order, draft, held, bytes)) ? await this.#put(order, draft) : undefined;
     } finally {
-      releaseChunks(content.chunks as Chunk[]);
-      this.#freeBytes += bytes;
-      this.#admit();
-    }
-  }
-
-  #admit(): void {
-    while ((this.#waiting[0]?.bytes ?? Infinity) <= this.#freeBytes) {
-      const { bytes, admit } = this.#waiting.shift()!;
-      this.#freeBytes -= bytes;
-      admit();
+      releaseChunks(held);
+      this.#memory.release(bytes);
     }
   }
 
   /**
-   * Reads blocks into `content` until the end of the order, the end of the leader epoch, or `memoryMax`. Resolves to
-   * false if there is nothing to upload.
+   * Reads blocks into `draft` until the end of the order, the end of the leader epoch, or `memoryMax`. Resolves to
+   * false if there is nothing to upload. `held` gets the pooled buffers of the blocks.
    */
   async #read(
     { log, from, end, isWanted }: UploadOrder,
-    content: Content,
+    draft: ObjectDraft,
+    held: Chunk[],
     memoryMax: number,
   ): Promise<boolean> {
     const { ports, pool, store, rate } = this.#options;
     const { crc32c, clock } = ports;
     const epochEnd = log.epochs.starts.find(({ startOffset }) => startOffset > from)?.startOffset ?? Infinity;
     const limitOffset = Math.min(end, epochEnd);
-    // An imported log may know no leader epoch for its first records. The headers of the batches then tell the epoch.
-    const hasHistory = content.leaderEpoch !== undefined;
     // Retention may delete the first segments during the upload. A read would silently skip them, so the upload ends.
     const isValid = (): boolean => isWanted() && !log.closed && log.localStartOffset <= from;
     let memory = 0;
-    while (content.endOffset < limitOffset && memory < memoryMax && isValid()) {
+    while (draft.endOffset < limitOffset && memory < memoryMax && isValid()) {
       const beganAt = clock.monotonic();
       const producedBefore = store.durableBytes;
-      const range = { offset: content.endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
+      const range = { offset: draft.endOffset, limitOffset, maxBytes: uploadBlockBytes, minOneBatch: true };
       const { parts, chunks } = await readCold(log, range, { pool, crc32c });
-      content.chunks.push(...chunks);
+      held.push(...chunks);
       // Compaction has removed the last records of the epoch.
-      if (parts.length === 0 && limitOffset === epochEnd) content.endOffset = epochEnd;
+      if (parts.length === 0 && limitOffset === epochEnd) draft.extendTo(epochEnd);
       if (parts.length === 0) break;
-      content.leaderEpoch ??= Math.max(0, batchLeaderEpoch(parts[0]!, 0));
-      const batches = hasHistory ? parts[0]! : ofEpoch(parts[0]!, content.leaderEpoch);
-      if (batches.length === 0) break;
-      const block = describeBlock(batches, crc32c);
-      content.parts.push(batches);
-      content.blocks.push(block);
-      content.endOffset = block.endOffset;
-      content.dataEndOffset = Math.max(content.dataEndOffset, block.dataEndOffset);
-      content.crc = joinCrc32c(content.crc, crc32c(batches, 0, batches.length), batches.length);
+      const bytes = draft.add(parts[0]!);
+      if (bytes === 0) break;
       memory += chunks[0]!.bytes.length;
-      await this.#giveWay(batches.length, store.durableBytes - producedBefore, clock.monotonic() - beganAt);
-      await rate.take(batches.length);
+      await this.#giveWay(bytes, store.durableBytes - producedBefore, clock.monotonic() - beganAt);
+      await rate.take(bytes);
     }
-    return content.endOffset > from && isValid();
+    return draft.endOffset > from && isValid();
   }
 
   /** Pauses beside busy producers, but never so long that the uploads fall behind them. */
@@ -224,23 +160,15 @@ export class ObjectUploads {
     return open ?? [];
   }
 
-  async #put(order: UploadOrder, content: Content): Promise<UploadedObject | undefined> {
+  async #put(order: UploadOrder, draft: ObjectDraft): Promise<UploadedObject | undefined> {
     const { log, prefix, from, isWanted } = order;
     const { ports, calls, check } = this.#options;
-    const { blocks, endOffset, dataEndOffset, leaderEpoch = 0 } = content;
-    const identity = { baseOffset: from, endOffset, leaderEpoch };
+    const { blocks, endOffset, identity } = draft;
     const epochs = log.epochs.starts.filter(({ startOffset }) => startOffset < endOffset);
     const aborted = abortedBetween(log, from, endOffset);
-    const open = openAfter(await this.#openAtStart(order), content.parts);
+    const open = openAfter(await this.#openAtStart(order), draft.parts);
     const trailer = encodeTrailer(identity, { blocks, epochs, aborted, open }, ports.crc32c);
-    const facts = {
-      ...identity,
-      dataEndOffset,
-      maxTimestamp: Math.max(-1, ...blocks.map(({ maxTimestamp }) => maxTimestamp)),
-      dataBytes: blocks.reduce((sum, { bytes }) => sum + bytes, 0),
-      trailerBytes: trailer.length,
-      crc: joinCrc32c(content.crc, ports.crc32c(trailer, 0, trailer.length), trailer.length),
-    };
+    const facts = draft.factsWith(trailer);
     let uploadTime = -1;
     return calls.retry(attempts, async () => {
       if (!isWanted()) return undefined;
@@ -249,7 +177,7 @@ export class ObjectUploads {
       if (uploadTime < 0 || check.checksChecksums !== true)
         uploadTime = Math.max(uploadTime + 1, Math.floor(ports.clock.wall()));
       const object = { ...facts, uploadTime, key: objectKey(prefix, { ...facts, uploadTime }) };
-      await calls.put(object.key, [...content.parts, trailer], object.crc);
+      await calls.put(object.key, [...draft.parts, trailer], object.crc);
       if (check.checksChecksums === true || (await this.isIntact(object))) return { ...object, open };
       throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
     });

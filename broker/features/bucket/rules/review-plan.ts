@@ -1,0 +1,103 @@
+// The decisions of the review of invalid objects, which the active controller makes after each restore point.
+//
+// - An *invalidation* is a note in the bucket that records have left a log. Objects and point files with those records are *invalid*.
+//   They are kept for a *period*, from `sinceMs` to `untilMs`.
+// - A *point file* belongs to a restore point, and has batches that no object of tiered storage has.
+
+import {
+  invalidationOf,
+  lowestInvalidations,
+  type ListedInvalidation,
+  overlapInvalidation,
+  type Invalidation,
+  type InvalidatedPartition,
+} from './invalidation.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
+import { bucketLimits } from '../../../limits.ts';
+import { pointFileRanges, type InvalidObject, isHead, type PointWithContent } from './invalid-parts.ts';
+import { partitionKey, imageOf } from './point-format.ts';
+import type { ListedPoint } from './point-key.ts';
+
+export interface ReviewPlan {
+  /** No period keeps any record of these any more. */
+  readonly expired: InvalidObject[];
+  /** The invalidations to delete. Each stays until its objects are gone. */
+  readonly unneeded: ListedInvalidation[];
+  /** The points that must stay for their invalid point files. */
+  readonly keptPoints: ListedPoint[];
+}
+
+type MissedInvalidation = Invalidation & InvalidatedPartition & { readonly topic: string };
+
+export function planReview(
+  invalid: readonly InvalidObject[],
+  invalidations: readonly ListedInvalidation[],
+  now: number,
+): ReviewPlan {
+  const running = new Set(invalid.filter((one) => now < one.invalidation.untilMs).map(({ key }) => key));
+  // The log may still need an object with a kept head, so that note does not wait for its deletion.
+  const whole = invalid.filter((one) => !isHead(one));
+  const expired = whole.filter(({ key }) => !running.has(key));
+  // A young invalidation stays even without objects, because a delayed put of the former leader may still arrive.
+  // A note of removed records says nothing about the history, so it need not wait for that.
+  const isOld = ({ untilMs, sinceMs, removed }: ListedInvalidation): boolean =>
+    now >= untilMs && (removed !== undefined || now >= sinceMs + bucketLimits.lateRequestMs);
+  const needed = new Set(whole.map(({ invalidation }) => invalidation));
+  const unneeded = invalidations.filter((invalidation) => isOld(invalidation) && !needed.has(invalidation));
+  const keptPoints = invalid.flatMap(({ invalidation, stored }) =>
+    stored.kind === 'point-file' && now < invalidation.untilMs ? stored.point : [],
+  );
+  return { expired, unneeded, keptPoints };
+}
+
+/** Returns the keys of the invalidations whose partitions need no further listing. The search for `invalid` has begun at `beganMs`. */
+export function keysWithoutObjects(
+  invalid: readonly InvalidObject[],
+  invalidations: readonly ListedInvalidation[],
+  beganMs: number,
+): Set<string> {
+  const withObjects = new Set(
+    invalid
+      .filter(({ stored }) => stored.kind === 'object')
+      .map(({ invalidation }) => partitionKey(invalidation)),
+  );
+  // A put of a former leader may still create an object for `lateRequestMs`. After that time, a listing is final.
+  const settled = invalidations.filter(({ sinceMs }) => sinceMs + bucketLimits.lateRequestMs <= beganMs);
+  return new Set(
+    settled.filter((invalidation) => !withObjects.has(partitionKey(invalidation))).map(({ key }) => key),
+  );
+}
+
+/**
+ * Returns the missing invalidations for point files that the newest point contradicts. A leader may have stopped before it could write
+ * them. A point contradicts a file if a later leader epoch of its log begins before the records of the file end.
+ */
+export function missedInvalidations(
+  points: readonly PointWithContent[],
+  listed: readonly ListedInvalidation[],
+): MissedInvalidation[] {
+  const newest = points.at(-1)!.point;
+  const invalidationsByPartition = Map.groupBy(listed, partitionKey);
+  const olderByPartition = Map.groupBy(
+    points.slice(0, -1).flatMap(({ point }) => point.partitions),
+    partitionKey,
+  );
+  const found: MissedInvalidation[] = [];
+  let image: MetadataImage | undefined;
+  // A partition with an older time was not saved in the newest point, and only repeats an earlier one.
+  for (const saved of newest.partitions.filter(({ timeMs }) => timeMs === newest.timeMs)) {
+    const known = invalidationsByPartition.get(partitionKey(saved)) ?? [];
+    const missing = (olderByPartition.get(partitionKey(saved)) ?? [])
+      .flatMap(pointFileRanges)
+      .filter((range) => invalidationOf(range, known) === undefined)
+      .flatMap((range) => overlapInvalidation(range, saved) ?? []);
+    for (const invalidation of lowestInvalidations(missing)) {
+      const { topicId, index } = saved;
+      image ??= imageOf(newest.metadata);
+      const topic = storedTopic(image.topics, topicId)!.name;
+      found.push({ ...invalidation, topicId, index, topic });
+    }
+  }
+  return found;
+}

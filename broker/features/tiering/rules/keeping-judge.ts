@@ -1,0 +1,220 @@
+// Decides which objects a leader must keep because they have invalid records. An instance serves one listing. An object
+// is kept for the period of its invalidation. If the leader epochs of the log contradict an object that has no
+// invalidation, the leader writes one, and the period begins then. It does the same for a loss in the metadata that has none.
+//
+// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
+//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - A *listing* is one pass of the leader over the objects of its partition, page by page
+//   (`../upload/object-survey.ts`).
+// - `history` has the leader epochs of the log with their start offsets. It *contradicts* an object if the log has
+//   records of another epoch at offsets of the object.
+
+import type { KeepingRule } from '../../bucket/rules/inheritance.ts';
+import {
+  affects,
+  covers,
+  headNoteOf,
+  invalidationOf,
+  invalidFrom,
+  isUndone,
+  keeps,
+  type Invalidation,
+  lowestInvalidations,
+  type ListedInvalidation,
+  remainderOf,
+  unnotedInvalidations,
+  type LogHistory,
+} from '../../bucket/rules/invalidation.ts';
+import { validOffsets, type ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
+import type { TopicConfig } from '../../../core/config/config-tables.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
+import type { DestroyingReason } from '../../../core/removal/reasons.ts';
+import { hasUsedRetention } from '../../../core/removal/source-start.ts';
+import type { RemoteObject } from '../../bucket/rules/object-key.ts';
+import { removalNotes } from '../../bucket/rules/removal-notes.ts';
+
+/** The wall-clock time, and the present length of a period. */
+export interface KeepingTime {
+  readonly now: number;
+  readonly keepMs: number;
+}
+
+export interface SiftedLog {
+  /** The reasons for which objects below the start may have to stay. */
+  readonly rules: readonly KeepingRule[];
+  readonly config: TopicConfig;
+  readonly logStartOffset: number;
+  /** The log has at least this many bytes after the garbage. */
+  readonly laterBytes: number;
+}
+
+/** An object that a leader may delete. */
+export interface Garbage {
+  readonly object: RemoteObject;
+  readonly reason: DestroyingReason;
+}
+
+export interface KeptObject extends ValidOffsets {
+  readonly leaderEpoch: number;
+  readonly sinceMs: number;
+  /** The start of a mirror's source has passed it, which happens all the time. */
+  readonly isRoutine: boolean;
+}
+
+/** The invalidation that the leader epochs of the log demand for an object. Undefined if they contradict none of its records. */
+function invalidationByHistory(
+  object: RemoteObject,
+  history: readonly EpochStart[],
+): Invalidation | undefined {
+  const offset = validOffsets(object, history, 0)?.end ?? object.baseOffset;
+  const { leaderEpoch, endOffset } = object;
+  return offset < endOffset ? { firstEpoch: leaderEpoch, endEpoch: leaderEpoch + 1, offset } : undefined;
+}
+
+const isOver = (sinceMs: number, { now, keepMs }: KeepingTime): boolean => now >= sinceMs + keepMs;
+
+export class KeepingJudge {
+  /** The period of a missing invalidation begins here. */
+  readonly beganMs: number;
+  readonly #leaderEpoch: number;
+  /** The losses of the partition whose period has not ended. */
+  readonly #losses: readonly PossibleLoss[];
+  readonly #kept: KeptObject[] = [];
+  /** The invalidations of the partition. They are listed only when an object needs them. */
+  #invalidations: readonly ListedInvalidation[] | undefined;
+  /** The invalidations that the log demands, but that the bucket does not have. */
+  #missingInvalidations: Invalidation[] = [];
+  /** The missing invalidations of the losses in the metadata. */
+  #ofLosses: Invalidation[] = [];
+  /** The missing notes of objects below the start that must stay. */
+  #removalNotes: Invalidation[] = [];
+  /** The invalidations in the bucket whose records are in the log again. */
+  #undoneInvalidations: ListedInvalidation[] = [];
+  /** The log start at the time when they were found. */
+  #undoneAtStart = 0;
+  /** The earliest start of a period among the kept objects. */
+  #earliestMs = Infinity;
+
+  constructor(leaderEpoch: number, losses: readonly PossibleLoss[], time: KeepingTime) {
+    this.#leaderEpoch = leaderEpoch;
+    this.#losses = losses.filter(({ atMs }) => !isOver(atMs, time));
+    this.beganMs = Math.ceil(time.now);
+  }
+
+  /** The kept objects that an administrator should know of. */
+  get reported(): KeptObject[] {
+    return this.#kept.filter(({ isRoutine }) => !isRoutine);
+  }
+
+  hasExpired(time: KeepingTime): boolean {
+    return isOver(this.#earliestMs, time);
+  }
+
+  /** True while `missing` or `undone` has an invalidation. */
+  get hasCorrections(): boolean {
+    return (
+      this.#missingInvalidations.length + this.#removalNotes.length + this.#undoneInvalidations.length > 0
+    );
+  }
+
+  get missing(): Invalidation[] {
+    return [...lowestInvalidations(this.#missingInvalidations), ...this.#removalNotes];
+  }
+
+  onMissingWritten(): void {
+    this.#missingInvalidations = [];
+    this.#removalNotes = [];
+  }
+
+  get undone(): { readonly invalidations: readonly ListedInvalidation[]; readonly logStartOffset: number } {
+    return { invalidations: this.#undoneInvalidations, logStartOffset: this.#undoneAtStart };
+  }
+
+  onUndoneDeleted(): void {
+    this.#undoneInvalidations = [];
+  }
+
+  /** True if `onInvalidations` must come before this page is judged: one of its objects may be deleted, or may be invalid. */
+  needsInvalidations(
+    page: readonly RemoteObject[],
+    history: readonly EpochStart[],
+    confirmedStart: number,
+  ): boolean {
+    const lastLoss = this.#losses.at(-1)?.leaderEpoch ?? 0;
+    const isInQuestion = (object: RemoteObject): boolean =>
+      object.endOffset <= confirmedStart ||
+      object.leaderEpoch < lastLoss ||
+      invalidationByHistory(object, history) !== undefined;
+    return this.#invalidations === undefined && page.some(isInQuestion);
+  }
+
+  /** `present` is the log now. `history` is from the start of the listing. */
+  onInvalidations(
+    invalidations: readonly ListedInvalidation[],
+    present: LogHistory,
+    history: readonly EpochStart[],
+  ): void {
+    // The invalidation of a former leader may arrive after a later election has brought its records back.
+    this.#undoneInvalidations = invalidations.filter(
+      (invalidation) => invalidation.endEpoch < this.#leaderEpoch && isUndone(invalidation, present),
+    );
+    this.#invalidations = invalidations.flatMap((one) =>
+      this.#undoneInvalidations.includes(one) ? (remainderOf(one, present.startOffset) ?? []) : one,
+    );
+    this.#undoneAtStart = present.startOffset;
+    const ofListing = { epochs: history, startOffset: present.startOffset };
+    this.#ofLosses = unnotedInvalidations(this.#losses, ofListing, this.#invalidations);
+    this.#missingInvalidations.push(...this.#ofLosses);
+  }
+
+  /** Returns true if the object must stay. Call it once for each object. */
+  judge(object: RemoteObject, history: readonly EpochStart[], time: KeepingTime): boolean {
+    // `noted` is an invalidation that the bucket has. `demanded` is one that follows from the leader epochs of the log.
+    const noted = invalidationOf(object, this.#invalidations ?? []);
+    const demanded =
+      invalidationByHistory(object, history) ?? this.#ofLosses.find((one) => affects(one, object));
+    const invalidation = noted ?? demanded;
+    if (invalidation === undefined || !keeps(invalidation, object)) return false;
+    if (noted === undefined) this.#missingInvalidations.push(invalidation);
+    const sinceMs = noted?.sinceMs ?? this.beganMs;
+    if (noted !== undefined && isOver(sinceMs, time)) return false;
+    this.#keep(object, invalidation, sinceMs);
+    return true;
+  }
+
+  #keep(object: RemoteObject, invalidation: Invalidation, sinceMs: number): void {
+    const { leaderEpoch, endOffset: end } = object;
+    const isRoutine = invalidation.removed?.reason === 'source-start';
+    this.#kept.push({ leaderEpoch, from: invalidFrom(invalidation, object), end, sinceMs, isRoutine });
+    this.#earliestMs = Math.min(this.#earliestMs, sinceMs);
+  }
+
+  /**
+   * Returns the garbage of the listing that may be deleted, each object with its reason. An object stays if another owner of the
+   * bucket has written it, or if a mirror has removed it, and retention has not expired it.
+   */
+  sift(
+    garbage: readonly RemoteObject[],
+    { rules, config, logStartOffset, laterBytes }: SiftedLog,
+    time: KeepingTime,
+  ): Garbage[] {
+    const known = this.#invalidations ?? [];
+    if (rules.length > 0 && time.keepMs > 0) {
+      const passed = garbage.filter(({ endOffset }) => endOffset <= logStartOffset);
+      const aheadMsMax = config.messageTimestampAfterMaxMs;
+      this.#removalNotes = removalNotes(passed, { rules, known, laterBytes, aheadMsMax, now: this.beganMs });
+    }
+    // The size-based retention of a source stops within nearly each object of the copy. Those notes must not hold the objects back.
+    const isFull = hasUsedRetention(config, { maxTimestamp: -1, laterBytes }, this.beganMs, 1);
+    return garbage.flatMap((object) => {
+      const note = this.#removalNotes.find((one) => covers(one, object));
+      const head = isFull ? undefined : headNoteOf(object, known);
+      if (note !== undefined) this.#keep(object, note, this.beganMs);
+      else if (head !== undefined && !isOver(head.sinceMs, time)) this.#keep(object, head, head.sinceMs);
+      else
+        return { object, reason: invalidationOf(object, known) === undefined ? 'log-start' : 'period-ended' };
+      return [];
+    });
+  }
+}
