@@ -31,7 +31,7 @@ import { type DataPart, dataPart } from './parts/data.ts';
 import { type EndpointPart, endpointPart } from './parts/endpoint.ts';
 import { foldsPart } from './features/folds/part.ts';
 import { type GroupsPart, groupsPart } from './parts/groups.ts';
-import { mirrorPart, mirrorCommandRoutes, type MirrorPart } from './features/mirror/part.ts';
+import { mirrorPart, mirrorCommandRoutes, type MirrorPart, loadTopicClaim } from './features/mirror/part.ts';
 import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { producePart, producePath } from './parts/produce.ts';
@@ -203,7 +203,7 @@ export class Broker {
    */
   static async start(options: BrokerOptions, onOpened?: (broker: Broker) => void): Promise<Broker> {
     const code = {
-      registry: await loadRegistryCode(options.loaded, loadSchemaUse),
+      registry: await loadRegistryCode(options.loaded, { loadSchemaUse, loadTopicClaim }),
       tiering: await loadTieringCode(options),
       backups: await loadBackupsCode(options),
     };

@@ -1,5 +1,6 @@
 // Mirrors copy topics from other clusters, with the same offsets. Their work is loaded when the metadata has a mirror.
 
+import type { TopicClaim } from '../registry/topic-place.ts';
 import type { MetricRegistry } from '../../../common/base/metrics.ts';
 import { mirrorSettingsResourceType, mirrorsIn } from '../../core/metadata/feature-records/mirrors.ts';
 import type { MirrorRequests, MirrorRequestsLoader } from './driver/mirror-requests.ts';
@@ -82,3 +83,7 @@ export function mirrorPart(dependencies: MirrorDependencies): MirrorPart {
     },
   };
 }
+
+/** Only a broker with a registry needs this code. */
+export const loadTopicClaim = async (): Promise<TopicClaim> =>
+  (await import('./rules/cut/replaced-schemas.ts')).claimOnSchemas;

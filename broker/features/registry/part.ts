@@ -11,6 +11,7 @@ import type { Part } from '../../parts/part.ts';
 import type { PartitionsPart } from '../../parts/partitions.ts';
 import type { RunningRegistry } from './running-registry.ts';
 import type { SchemaUse } from './service/service-ports.ts';
+import type { TopicClaim } from './topic-place.ts';
 
 export interface RegistryPart extends Part {
   /** These three are undefined while the registry of this broker is off. */
@@ -25,17 +26,23 @@ export type RegistryCode =
 
 export type SchemaUseCode = (context: BrokerContext, partitions: PartitionsPart) => SchemaUse;
 
-/** `loadSchemaUse` loads the code that knows which topics need a subject. */
+/** Other features answer two questions of the registry. Their code is loaded together with it. */
+interface RegistrySuppliers {
+  readonly loadSchemaUse: () => Promise<SchemaUseCode>;
+  readonly loadTopicClaim?: () => Promise<TopicClaim>;
+}
+
 export async function loadRegistryCode(
   { registry }: LoadedConfig,
-  loadSchemaUse: () => Promise<SchemaUseCode>,
+  { loadSchemaUse, loadTopicClaim }: RegistrySuppliers,
 ): Promise<RegistryCode> {
   if (registry === undefined) return undefined;
-  const [{ runningRegistry }, schemaUse] = await Promise.all([
+  const [{ runningRegistry }, schemaUse, claim] = await Promise.all([
     import('./running-registry.ts'),
     loadSchemaUse(),
+    loadTopicClaim?.(),
   ]);
-  return (context, partitions) => runningRegistry(context, partitions, schemaUse(context, partitions));
+  return (context, partitions) => runningRegistry(context, partitions, schemaUse(context, partitions), claim);
 }
 
 export function registryPart(

@@ -34,6 +34,8 @@ import {
   placeOf,
   schemasTopic,
   settingsProblem,
+  type TopicClaim,
+  type TopicPlace,
 } from './topic-place.ts';
 import { isUnavailable, unavailable } from './unavailable.ts';
 import { RegistryWaits } from './waits.ts';
@@ -50,6 +52,7 @@ export interface RegistryHostOptions {
   readonly replicas: ReplicaManager;
   readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
   readonly readPath: ReadPath;
+  readonly claim: TopicClaim | undefined;
   /** Handles a write for which this broker has become the leader meanwhile. */
   readonly handleHere: (request: RegistryRequest, caller: RegistryCaller) => Promise<RegistryResponse>;
 }
@@ -123,12 +126,12 @@ export class RegistryHost implements RegistryLog {
   }
 
   get leads(): boolean {
-    const place = placeOf(this.#options.image());
+    const place = this.#place();
     return place.kind === 'led' && place.leader === this.#options.brokerId;
   }
 
   status(): RegistryStatus {
-    const place = placeOf(this.#options.image());
+    const place = this.#place();
     // The topic of another registry is no fault that an administrator must repair.
     if (place.kind === 'absent' || !this.#ownsTopic()) return { state: 'ready', reason: '' };
     const problem = place.kind === 'led' ? this.feed.problem : place.message;
@@ -136,6 +139,10 @@ export class RegistryHost implements RegistryLog {
     if (this.feed.isLoading) return { state: 'loading', reason: loading };
     const wrong = this.#settingsProblem();
     return wrong === undefined ? { state: 'ready', reason: '' } : { state: 'read-only', reason: wrong };
+  }
+
+  #place(): TopicPlace {
+    return placeOf(this.#options.image(), this.#options.claim);
   }
 
   #ownsTopic(): boolean {
@@ -178,7 +185,7 @@ export class RegistryHost implements RegistryLog {
     const { image } = this.#options;
     for (;;) {
       const before = image();
-      const place = placeOf(before);
+      const place = this.#place();
       if (place.kind === 'unusable') return unavailable(place.message);
       let result: RegistryState | RegistryUnavailable;
       if (place.kind === 'led') result = await this.#catchUpWith(place, deadline);
@@ -193,7 +200,7 @@ export class RegistryHost implements RegistryLog {
   async #emptyState(): Promise<RegistryState | RegistryUnavailable> {
     const isCurrent = await catchUpWithMetadata(this.#ends);
     const view = this.feed.served;
-    const isAbsent = placeOf(this.#options.image()).kind === 'absent';
+    const isAbsent = this.#place().kind === 'absent';
     if (!isAbsent || view === undefined || view.topicId !== undefined) return unavailable(loading);
     if (isCurrent) return view.state;
     return unavailable(`No controller confirms that the topic ${schemasTopicName} does not exist.`);
@@ -201,7 +208,7 @@ export class RegistryHost implements RegistryLog {
 
   async #catchUpWith(place: LedPlace, deadline: number): Promise<RegistryState | RegistryUnavailable> {
     const waits = this.#waits;
-    const hasMoved = (): boolean => !isSamePlace(place, placeOf(this.#options.image()));
+    const hasMoved = (): boolean => !isSamePlace(place, this.#place());
     let end: FetchSchemasResponse | undefined;
     void this.#ask(place.leader, fetchSchemasRequest({ topicId: place.topicId, offset: -1 })).then(
       (answer) => {
@@ -223,12 +230,12 @@ export class RegistryHost implements RegistryLog {
     const { image, internalTopics, brokerId } = this.#options;
     const waits = this.#waits;
     const deadline = waits.deadlineIn(requestWaitMs);
-    if (placeOf(image()).kind === 'absent') {
+    if (this.#place().kind === 'absent') {
       void internalTopics.ensure(schemasTopic(image()));
-      await waits.until(() => placeOf(image()).kind !== 'absent', deadline);
+      await waits.until(() => this.#place().kind !== 'absent', deadline);
     }
-    await waits.until(() => placeOf(image()).kind !== 'leaderless', deadline);
-    const place = placeOf(image());
+    await waits.until(() => this.#place().kind !== 'leaderless', deadline);
+    const place = this.#place();
     if (place.kind === 'absent')
       return unavailable(
         `The topic ${schemasTopicName} cannot be created. The log of the broker has the reason.`,
@@ -238,7 +245,7 @@ export class RegistryHost implements RegistryLog {
   }
 
   async decide(change: RegistryChange): Promise<ChangeOutcome | RegistryUnavailable> {
-    const place = placeOf(this.#options.image());
+    const place = this.#place();
     const leader = place.kind === 'led' ? this.#pages.leaderOf(place.topicId) : undefined;
     if (place.kind !== 'led' || leader === undefined) return unavailable(notLeading().errorMessage!);
     return this.#writer.decide(leader, place, change);
@@ -254,7 +261,7 @@ export class RegistryHost implements RegistryLog {
     const deadline = waits.deadlineIn(requestWaitMs);
     for (;;) {
       const before = image();
-      const place = placeOf(before);
+      const place = this.#place();
       let reason = 'message' in place ? place.message : `The topic ${schemasTopicName} does not exist.`;
       if (place.kind === 'led') {
         if (place.leader === brokerId) return handleHere(request, caller);
@@ -279,7 +286,7 @@ export class RegistryHost implements RegistryLog {
       result = answer;
       waits.wake();
     });
-    const hasMoved = (): boolean => !isSamePlace(place, placeOf(this.#options.image()));
+    const hasMoved = (): boolean => !isSamePlace(place, this.#place());
     await waits.until(() => result !== undefined || hasMoved(), waits.deadlineIn(forwardTimeoutMs));
     await waits.until(() => result !== undefined, waits.deadlineIn(formerLeaderWaitMs));
     return result ?? { kind: 'unknown', message: silentLeader(place.leader) };

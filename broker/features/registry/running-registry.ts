@@ -5,6 +5,7 @@ import { registryCalls } from './registry-calls.ts';
 import { RegistryHost } from './registry-host.ts';
 import { RegistryService } from './service/registry-service.ts';
 import type { SchemaUse } from './service/service-ports.ts';
+import type { TopicClaim } from './topic-place.ts';
 import { RegistryDirectory } from './registry-directory.ts';
 import type { SchemaDirectory } from './rules/schema-directory.ts';
 import { observeRegistry, registryCheck } from './gauges.ts';
@@ -26,6 +27,7 @@ export function runningRegistry(
   context: BrokerContext,
   { replicas, membership, coordinatorReads }: PartitionsPart,
   use: SchemaUse,
+  claim: TopicClaim | undefined,
 ): RunningRegistry {
   const { ports, loaded, storage, authorizer, brokerId, image } = context;
   const host = new RegistryHost({
@@ -34,6 +36,7 @@ export function runningRegistry(
     replicas,
     membership,
     readPath: coordinatorReads,
+    claim,
     handleHere: (request, caller) => service.handleForwarded(request, caller),
   });
   const service: RegistryService = new RegistryService({

@@ -23,3 +23,15 @@ for (const [leader, features, message] of [
     cluster.fence(1);
     assert.partialDeepStrictEqual(placeOf(cluster.image), { kind: 'led', leader: 2 });
   });
+
+test('the registry is unusable, and not empty, while another feature claims its missing topic', () => {
+  const { image } = new ClusterFixture(0);
+  assert.deepEqual(
+    placeOf(image, () => undefined),
+    { kind: 'absent' },
+  );
+  assert.deepEqual(
+    placeOf(image, () => 'Wait.'),
+    { kind: 'unusable', message: 'Wait.' },
+  );
+});

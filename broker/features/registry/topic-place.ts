@@ -5,25 +5,16 @@ import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { deletionOf } from '../../core/metadata/deleted-topics.ts';
 import { maxLevelOf, ownApisVersion } from '../../core/metadata/features.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import {
-  haltNote,
-  type MirrorImage,
-  mirrorsIn,
-  sourceClusterIdNote,
-  wasReleased,
-} from '../../core/metadata/feature-records/mirrors.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
 import {
   adoptsTopic,
   hasRegistry,
   keepsAllKeys,
   ownedTopicConfig,
-  schemasSourceOf,
   schemasTopicName,
 } from '../../core/metadata/feature-records/schemas-topic.ts';
 import { isWritable } from '../../core/metadata/feature-records/topic-mirror.ts';
 import { isRunning, topicRestoreOf } from '../../core/metadata/feature-records/topic-restores.ts';
-import { mirrorSettingsOf } from '../mirror/rules/mirror-settings.ts';
 import type { InternalTopic } from '../../host/coordinator/internal-topics.ts';
 
 export interface LedPlace {
@@ -43,11 +34,14 @@ export type TopicPlace =
   | { readonly kind: 'absent' }
   | { readonly kind: 'leaderless' | 'unusable'; readonly message: string };
 
+/** Returns a message for users if another feature will create the missing topic. It turns `absent` into `unusable`. */
+export type TopicClaim = (image: MetadataImage) => string | undefined;
+
 const unusable = (message: string): TopicPlace => ({ kind: 'unusable', message });
 
-export function placeOf(image: MetadataImage): TopicPlace {
+export function placeOf(image: MetadataImage, claim?: TopicClaim): TopicPlace {
   const topic = image.topics.visibleByName.get(schemasTopicName);
-  if (topic === undefined) return placeOfMissing(image);
+  if (topic === undefined) return placeOfMissing(image, claim);
   if (topic.partitions.length !== 1)
     return unusable(
       `The topic ${schemasTopicName} has ${topic.partitions.length} partitions, but the registry needs its records in one order. ` +
@@ -67,29 +61,13 @@ export function placeOf(image: MetadataImage): TopicPlace {
   );
 }
 
-/** Returns the mirror that has copied the topic before, and will create it again. `recover` has replaced the topic then. */
-function replacingMirror(image: MetadataImage): MirrorImage | undefined {
-  const source = schemasSourceOf(image);
-  if (source === undefined) return undefined;
-  return mirrorsIn(image).find(
-    (mirror) =>
-      mirror.notes.get(sourceClusterIdNote) === source &&
-      mirror.notes.get(haltNote) !== 'ended' &&
-      !wasReleased(mirror, schemasTopicName) &&
-      mirrorSettingsOf(mirror.settings).selectsTopic(schemasTopicName),
-  );
-}
-
 /** A new topic would take the name of the one that has the schemas. */
-function placeOfMissing(image: MetadataImage): TopicPlace {
+function placeOfMissing(image: MetadataImage, claim?: TopicClaim): TopicPlace {
   const restore = topicRestoreOf(image, schemasTopicName);
   if (restore !== undefined && isRunning(restore))
     return unusable(`The topic ${schemasTopicName} is being restored.`);
-  const mirror = replacingMirror(image);
-  if (mirror !== undefined)
-    return unusable(
-      `The registry waits until the mirror ${mirror.name} copies the topic ${schemasTopicName} again. To begin without schemas, add the topic to topics.exclude.`,
-    );
+  const claimed = claim?.(image);
+  if (claimed !== undefined) return unusable(claimed);
   const isKept = [...image.topics.deleted.values()].some(
     (topic) => deletionOf(topic).name === schemasTopicName,
   );

@@ -24,8 +24,13 @@ const limits: Budget = {
 /** These folders and files must be loaded after the start. */
 const lateCode: readonly string[] = [
   'broker/admin/routes.ts',
-  'broker/features/registry/rules/',
-  'broker/features/registry/',
+  'broker/features/registry/real/',
+  'broker/features/registry/registry-host.ts',
+  'broker/features/registry/rules/api/',
+  'broker/features/registry/rules/state/',
+  'broker/features/registry/service/',
+  'broker/features/validation/real/',
+  'broker/features/validation/rules/',
   'broker/features/mirror/',
   'client/cluster.ts',
   'broker/features/share-groups/rules/partition/',

@@ -3,6 +3,7 @@
 import '../../../broker/features/registry/running-registry.ts';
 import '../../../broker/features/validation/routes/produce-validation.ts';
 import '../../../broker/features/validation/schema-use.ts';
+import '../../../broker/features/mirror/rules/cut/replaced-schemas.ts';
 
 /** A setting for `startBroker`. Nothing listens on its port: a story calls `broker.registry.handle`. */
 export const withRegistry = 'caudal.registry.listener=127.0.0.1:8081';

@@ -2,6 +2,7 @@
 
 import { abortedBetween } from '../../../log/read/log-reader.ts';
 import type { ReadRange, ReadResult } from '../../../log/read/read-result.ts';
+import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import {
@@ -92,6 +93,6 @@ function runOf(read: ReadResult, plan: PlannedRead, { limit, isCommitted }: Batc
         continue;
       batches.push(new Uint8Array(bytes.subarray(at, at + batchBytes(bytes, at))));
     }
-  for (const chunk of chunks) chunk.release();
+  releaseChunks(chunks);
   return { batches, nextOffset };
 }
