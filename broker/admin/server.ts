@@ -28,7 +28,6 @@ import { registerRoutes } from './routes.ts';
 import { registerSafetyRoutes } from './safety-routes.ts';
 import { registerSettingsRoutes } from './settings-routes.ts';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
-import { registerBucketRoute } from './bucket-route.ts';
 
 export type AdminRoutes = (app: FastifyInstance, view: BrokerView) => void;
 
@@ -147,7 +146,6 @@ export async function buildAdmin(
     registerSettingsRoutes(scope, view);
     registerOverviewRoute(scope, view);
     registerAbsenceRoutes(scope, view);
-    registerBucketRoute(scope, view);
     for (const register of featureRoutes) register(scope, view);
     scope.get('/openapi.json', { schema: { hide: true } }, () => app.swagger());
     done();

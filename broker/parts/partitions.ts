@@ -66,13 +66,7 @@ export function partitionsPart<Tier extends RemoteTier>(
     { canWrite: () => store.state === 'online', damagedReplicas: () => replicas.damagedReplicas() },
   );
   store.subscribeToState(() => membership.onDiskState());
-  const partitionVerifier = new PartitionVerifier({
-    ensureTopic: () => void context.internalTopics.ensure(transactionTopic),
-    metadata,
-    brokerId,
-    peers: cluster.peers?.('AddPartitionsManager'),
-    timeoutMs: () => config().requestTimeoutMs,
-  });
+  const partitionVerifier = partitionVerifierOf(context);
   const leaderOffsets = new LeaderOffsets({ ...ports, metadata, peers: cluster.peers?.('leader-offsets') });
   const reads = (coldReadsMax: number): ReadPath =>
     new ReadPath({ pool, crc32c: ports.crc32c, coldReadsMax });
@@ -109,6 +103,21 @@ export function partitionsPart<Tier extends RemoteTier>(
     },
   };
 }
+
+const partitionVerifierOf = ({
+  internalTopics,
+  metadata,
+  brokerId,
+  cluster,
+  config,
+}: BrokerContext): PartitionVerifier =>
+  new PartitionVerifier({
+    ensureTopic: () => void internalTopics.ensure(transactionTopic),
+    metadata,
+    brokerId,
+    peers: cluster.peers?.('AddPartitionsManager'),
+    timeoutMs: () => config().requestTimeoutMs,
+  });
 
 export const topicNames = (replicas: ReplicaManager): string[] =>
   Array.from(replicas.storedTopics(), ({ name }) => name);

@@ -19,5 +19,6 @@ export async function openRegistryPort(
 
 export async function loadFeatureRoutes(): Promise<readonly AdminRoutes[]> {
   const { registerValidationRoute } = await import('../features/validation/real/validation-route.ts');
-  return [registerValidationRoute];
+  const { registerBucketRoute } = await import('../features/bucket/real/bucket-route.ts');
+  return [registerBucketRoute, registerValidationRoute];
 }

@@ -37,9 +37,6 @@ import type { Replica } from '../../host/replication/replica.ts';
 import type { RemoteRetention, Resumption, TieredLookup, Tiering } from '../../host/replication/tiering.ts';
 import type { BucketCalls } from '../bucket/bucket-calls.ts';
 import type { BucketCheck } from '../bucket/bucket-check.ts';
-import type { BucketFeature } from '../bucket/bucket-feature.ts';
-import type { BucketLink } from '../bucket/bucket-link.ts';
-import type { InvalidReview } from '../bucket/invalid/invalid-review.ts';
 import { noteSourceStart } from './invalid/start-notes.ts';
 import { UncleanRecoveries } from './invalid/unclean-recoveries.ts';
 import { LocalRetention, type TieredReplica } from './local-retention.ts';
@@ -76,9 +73,6 @@ const copy: Resumption = { kind: 'copy' };
 
 export class TieredStorage implements Tiering {
   readonly bucket: OpenBucket;
-  readonly link: BucketLink;
-  readonly feature: BucketFeature;
-  readonly review: InvalidReview;
   readonly buffers: ReadBuffers;
   /** Compares the log of a replica with the bucket, before the replica leads after an unclean election. */
   readonly recoveries: UncleanRecoveries;
@@ -108,10 +102,7 @@ export class TieredStorage implements Tiering {
     const { store, pool, identity } = storage;
     const { clusterId } = identity;
     this.bucket = new OpenBucket(options);
-    this.link = this.bucket.link;
-    this.feature = this.bucket.feature;
-    this.review = this.bucket.review;
-    const { calls, check, ownership } = this.link;
+    const { calls, check, ownership } = this.bucket.link;
     const rate = new TransferRate(calls, ports.clock, () => config().remoteLogManagerCopyMaxBytesPerSecond);
     const mayWrite = (): boolean => this.bucket.mayWrite;
     const uploads = new ObjectUploads({ ports, calls, check, rate, pool, store });
@@ -130,7 +121,7 @@ export class TieredStorage implements Tiering {
     this.#local = new LocalRetention(options.replicas);
     this.recoveries = new UncleanRecoveries({
       ...shared,
-      hasObjects: () => this.feature.isRaised,
+      hasObjects: () => this.bucket.feature.isRaised,
       ownership,
     });
     this.#fetchRate = new TransferRate(
@@ -151,11 +142,11 @@ export class TieredStorage implements Tiering {
   }
 
   get calls(): BucketCalls {
-    return this.link.calls;
+    return this.bucket.link.calls;
   }
 
   get check(): BucketCheck {
-    return this.link.check;
+    return this.bucket.link.check;
   }
 
   /** Returns the part of a log that is in the bucket, and creates it at the first call. */
@@ -235,7 +226,7 @@ export class TieredStorage implements Tiering {
     if (removal !== undefined) this.#context.track(removal);
     // `checksChecksums` tells if the server verifies uploads. It is undefined until a test has stored an object, so the
     // feature is never raised for a bucket that has not worked yet.
-    if (this.check.checksChecksums !== undefined) this.feature.check(() => this.#uploadingTopics());
+    if (this.check.checksChecksums !== undefined) this.bucket.feature.check(() => this.#uploadingTopics());
     if (this.#isDropping) return;
     this.#isDropping = true;
     const dropping = this.#local.run(tiered).then(() => {
@@ -276,7 +267,9 @@ export class TieredStorage implements Tiering {
     const manager = this.objectManagerOf(leader);
     // After a start during an outage, the owner of the objects is unknown. Followers must not wait for that.
     const maySkip =
-      manager?.isTiered === true && this.feature.isRaised && this.link.ownership.problem === undefined;
+      manager?.isTiered === true &&
+      this.bucket.feature.isRaised &&
+      this.bucket.link.ownership.problem === undefined;
     return maySkip ? this.#resumptions.decide(manager, id, position) : copy;
   }
 
@@ -326,9 +319,12 @@ export class TieredStorage implements Tiering {
 
   /** The present problems of the bucket: at most one for each reason, the most urgent first. */
   problems({ damaged }: BucketTotals): BucketProblem[] {
-    return [this.link.ownership.problem, this.check.problem, this.feature.problem, damaged[0]].filter(
-      (one) => one !== undefined,
-    );
+    return [
+      this.bucket.link.ownership.problem,
+      this.check.problem,
+      this.bucket.feature.problem,
+      damaged[0],
+    ].filter((one) => one !== undefined);
   }
 
   totals(): BucketTotals {

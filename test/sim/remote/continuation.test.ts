@@ -33,7 +33,7 @@ scenario(
     const keys = fixture.keys;
     cluster.erase(3);
     await startLeaderless(fixture, 3);
-    await cluster.until(() => cluster.broker(3).tiered!.link.ownership.isConfirmed);
+    await cluster.until(() => cluster.broker(3).tiered!.bucket.link.ownership.isConfirmed);
     const announced = await continuationOn(admin.client, 3, orders, 0);
     await admin.elect('unclean');
     await fixture.untilLeads(3);
@@ -106,7 +106,7 @@ scenario('a replica that has more than the bucket keeps its log', async (fixture
   cluster.kill(2);
   bucket.heal();
   await startLeaderless(fixture, 3);
-  await cluster.until(() => cluster.broker(3).tiered!.link.ownership.isConfirmed);
+  await cluster.until(() => cluster.broker(3).tiered!.bucket.link.ownership.isConfirmed);
   assert.deepEqual(await continuationOn(admin.client, 3, orders, 0), { kind: 'own-log' });
   await admin.elect('unclean');
   await fixture.untilLeads(3);

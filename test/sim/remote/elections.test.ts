@@ -23,7 +23,9 @@ scenario('elect-leader ranks replicas by leader epoch and end offset, and shows 
   await loseLeader(fixture);
   await cluster.start([1, 2]);
   await fixture.sleep(1_000);
-  await cluster.until(() => [1, 2].every((id) => cluster.broker(id).tiered!.link.ownership.isConfirmed));
+  await cluster.until(() =>
+    [1, 2].every((id) => cluster.broker(id).tiered!.bucket.link.ownership.isConfirmed),
+  );
   const [plan] = (await electionResults(admin.client, orders, { acceptLoss: false })).outcomes;
   assert.match(plan!.text, /^orders-0: broker 2 would lead/);
   assert.match(plan!.text, /Broker 2 has leader epoch 0 and end offset 6\.\n +Broker 1 has an empty log\./);

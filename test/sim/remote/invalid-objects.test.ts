@@ -96,11 +96,11 @@ scenario(
     await admin.client.retry(() => admin.move([2, 3]));
     await fixture.assertWhole(2, 5);
     await takePoint(fixture);
-    await cluster.until(() => cluster.broker(cluster.controller).tiered!.review.count === 1);
+    await cluster.until(() => cluster.broker(cluster.controller).tiered!.bucket.review.count === 1);
     await assertKept(fixture, keys, sinceMs);
     await takePoint(fixture);
     await cluster.until(() => invalidationKeys(fixture).length === 0);
-    assert.equal(cluster.broker(cluster.controller).tiered!.review.count, 0);
+    assert.equal(cluster.broker(cluster.controller).tiered!.bucket.review.count, 0);
   },
   shortPeriod,
 );
@@ -109,7 +109,8 @@ scenario(
   'one broker reports the invalid objects, also between a change of the controller and the next point',
   async (fixture) => {
     const { cluster } = fixture;
-    const reporters = (): number[] => [1, 2, 3].filter((id) => cluster.broker(id).tiered!.review.count > 0);
+    const reporters = (): number[] =>
+      [1, 2, 3].filter((id) => cluster.broker(id).tiered!.bucket.review.count > 0);
     await cluster.create(orders, [3], tiered);
     await fixture.writeObjects(1, 3);
     fixture.values.splice(0);

@@ -122,7 +122,7 @@ export class PartitionSaver {
     const { tiered } = this.#context;
     const end = (): number => manager.uploaded?.end ?? this.#order.leader.stored.log.localStartOffset;
     const problem = (): string | undefined =>
-      (tiered.link.ownership.problem ?? tiered.check.problem)?.message;
+      (tiered.bucket.link.ownership.problem ?? tiered.check.problem)?.message;
     // `hurry` makes the manager upload these records as soon as they are stable.
     if (end() < wanted) manager.hurry(wanted);
     while (end() < wanted && manager.isTiered) {

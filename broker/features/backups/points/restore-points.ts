@@ -60,7 +60,7 @@ export class RestorePoints {
 
   constructor(options: RestorePointsOptions) {
     const { ports, storage, replicas, tiered } = options;
-    const { calls, check, ownership, points: store, catalog } = tiered.link;
+    const { calls, check, ownership, points: store, catalog } = tiered.bucket.link;
     const { uploadBytesMax } = bucketLimitsWithin(ports.memoryBytesMax);
     const copying = new ConcurrencyLimit(Math.max(1, Math.floor(uploadBytesMax / copyMemoryBytes)));
     this.store = store;
@@ -71,23 +71,23 @@ export class RestorePoints {
     const isActive = (): boolean => options.isActiveController() && !calls.isClosed;
     this.terms = new TermKeeper({
       ...options,
-      link: tiered.link,
-      isActive: () => isActive() && tiered.feature.isRaised,
+      link: tiered.bucket.link,
+      isActive: () => isActive() && tiered.bucket.feature.isRaised,
     });
     this.#driver = new PointDriver({
       ...options,
       store,
       catalog,
       ownership,
-      review: tiered.review,
-      access: tiered.link.unguarded,
+      review: tiered.bucket.review,
+      access: tiered.bucket.link.unguarded,
       isActive,
       ask: (broker, request) =>
         this.#brokers.ask(broker, savePartitionsApi, request, (own) => this.jobs.answer(own)),
       pause: (ms) => calls.pause(ms),
       // The feature level `caudal.remote.version` is raised before the first write. The controller refuses that while a
       // node of the cluster cannot read objects.
-      writeProblem: async () => (await tiered.feature.raiseNow()) ?? this.terms.untilHeld(),
+      writeProblem: async () => (await tiered.bucket.feature.raiseNow()) ?? this.terms.untilHeld(),
     });
     this.otherClusters = new OtherClusters({
       ...options,
@@ -95,7 +95,7 @@ export class RestorePoints {
       reader: {
         calls,
         retry: (work) => calls.retry(pointAttempts, work),
-        pointsOf: (id) => tiered.link.pointsOf(id),
+        pointsOf: (id) => tiered.bucket.link.pointsOf(id),
       },
     });
     const waitMs = options.config().caudalRemoteStopWaitMs;
@@ -113,7 +113,7 @@ export class RestorePoints {
     // failure.
     const { ports, tiered, storage, metadata, config, isActiveController } = this.#options;
     const { knowsController, hasOldController } = this.#options;
-    const { calls, check, ownership } = tiered.link;
+    const { calls, check, ownership } = tiered.bucket.link;
     // Without a restore point, no restore can take the bucket.
     const hasPoints = (): boolean => restoreStateOf(metadata.image()).begun > 0;
     // One node writes them for all. Each node does if it has no controller, or an old one, because its broker may still serve.
@@ -131,7 +131,7 @@ export class RestorePoints {
       // neither, so the check is repeated here.
       if (check.problem === undefined && !ownership.mayChange) await this.#refreshOwnership();
       // So an idle cluster notices a takeover within 30 s, and answers a copy of itself.
-      if (check.problem === undefined && tiered.feature.isRaised && isActiveController())
+      if (check.problem === undefined && tiered.bucket.feature.isRaised && isActiveController())
         void this.#refreshOwnership(checkPeriods);
       this.terms.tick();
     }
@@ -141,7 +141,7 @@ export class RestorePoints {
 
   async #refreshOwnership(periodsMax?: number): Promise<void> {
     try {
-      await this.#options.tiered.link.ownership.refresh(periodsMax);
+      await this.#options.tiered.bucket.link.ownership.refresh(periodsMax);
       this.terms.tick();
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;

@@ -4,8 +4,8 @@
 // An unclean election or a restore can give up records that the bucket still has. This folder keeps them for
 // `caudal.kept.records.ms`, so that an administrator can export them:
 //
-//   unclean-recoveries.ts, or a restore --> invalidation in the bucket (invalidation-store.ts)
-//                                              |--> kept-objects.ts     the leader keeps the objects
+//   an elected replica, or a restore    --> invalidation in the bucket (invalidation-store.ts)
+//                                              |--> tiering             the leader keeps the objects
 //                                              |--> invalid-review.ts   the controller reports them, and keeps their points
 //                                              +--> invalid-records.ts  `caudal restore export` reads them
 //

@@ -8,7 +8,16 @@ import type { PointNoteCommand } from './restore-notes.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { copyEpochJump, restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import { inheritanceRecords } from './inheritance.ts';
-import type { FolderProof } from '../owner/folder-proof.ts';
+
+/** `../owner/folder-proof.ts` finds it out. */
+interface FolderStatus {
+  /** The folder belongs to the cluster that owns the bucket. */
+  readonly isProven: boolean;
+  /** Its files are known to come from another folder. */
+  readonly isCopied: boolean;
+  /** Differs after a reboot, and for each copied folder. */
+  readonly place: string;
+}
 
 /** More than a quorum has voters. */
 const startsMax = 16;
@@ -17,7 +26,7 @@ const startsMax = 16;
 export function epochSkipOf(
   image: MetadataImage,
   configs: ConfigCache,
-  proof: FolderProof,
+  proof: FolderStatus,
 ): PointNoteCommand | undefined {
   if (proof.isProven) return undefined;
   const state = restoreStateOf(image);

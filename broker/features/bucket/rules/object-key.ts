@@ -5,7 +5,7 @@
 //
 //   CLUSTER/TOPIC-ID/PARTITION/...   objects: the batches of tiered topics       object-key.ts, object-format.ts
 //   CLUSTER/points/...               restore points: metadata and log offsets    point-key.ts, point-format.ts
-//   CLUSTER/copies/...               copies: batches of a point in no object     point-key.ts
+//   CLUSTER/copies/...               point files: batches that are in no object  point-key.ts
 //   CLUSTER/invalidations/...        notes about records that a log has lost     invalidation.ts
 //
 // Beside them, `CLUSTER/heartbeat` shows that the cluster is alive (`broker/features/bucket/points/heartbeat.ts`).

@@ -3,8 +3,8 @@
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 
-import type { BrokerView } from '../../common/admin-api/broker-view.ts';
-import { sendProblem, unavailableResponse } from '../../common/http/problem.ts';
+import type { BrokerView } from '../../../../common/admin-api/broker-view.ts';
+import { sendProblem, unavailableResponse } from '../../../../common/http/problem.ts';
 
 const time = Type.Number({ description: 'Milliseconds since 1970.' });
 
