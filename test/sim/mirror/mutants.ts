@@ -17,7 +17,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'invariant 1: a new leader epoch in the batches of an old source causes no comparison',
-    file: 'broker/features/mirror/rules/copy/copy-position.ts',
+    file: 'broker/features/mirror/rules/copy/mirror-position.ts',
     find: 'metadataEpoch < 0 &&',
     replace: 'false &&',
     expects: /the partition fails/,
@@ -113,7 +113,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a new connection does not compare the last copied batch',
-    file: 'broker/features/mirror/rules/copy/copy-position.ts',
+    file: 'broker/features/mirror/rules/copy/mirror-position.ts',
     find: "this.#sourceStart = 0; this.#step = 'check-last';",
     replace: "this.#sourceStart = 0; this.#step = 'copy';",
     expects: /the partition fails/,

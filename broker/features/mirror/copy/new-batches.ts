@@ -21,7 +21,7 @@ import { CopyFailedError, type CopyProblems } from '../rules/copy/copy-problems.
 import { epochBytes } from '../rules/copy/source-batches.ts';
 import type { SourceHistory } from '../rules/copy/source-history.ts';
 import {
-  type OpenTransaction,
+  type OpenCopiedTransaction,
   outcomeName,
   type UnmarkedTransactions,
 } from '../rules/copy/unmarked-transactions.ts';
@@ -170,7 +170,7 @@ export class NewBatches {
   /** Rejects with a KafkaClientError. */
   async #askOutcomes(
     link: ReachedPartition,
-    ended: readonly OpenTransaction[],
+    ended: readonly OpenCopiedTransaction[],
     startOffset: number,
   ): Promise<void> {
     for (const open of ended) {
@@ -179,7 +179,7 @@ export class NewBatches {
     }
   }
 
-  #onLostMarker(open: OpenTransaction, isCommitted: boolean): void {
+  #onLostMarker(open: OpenCopiedTransaction, isCommitted: boolean): void {
     const { producerId, firstOffset } = open;
     this.#copy.unmarked.onFound(open, isCommitted);
     this.#context.ports.logger.warn(

@@ -2,7 +2,7 @@
 //
 // An answer passes these stages:
 //
-//   CopyPosition          Decides whether the source still has the copied records. In doubt, `source-check.ts` compares the two logs.
+//   MirrorPosition        Decides whether the source still has the copied records. In doubt, `source-check.ts` compares the two logs.
 //   checkSourceBatches    Checks headers and checksums.
 //   NewBatches            Drops what the log has already, and notes the source's epochs.
 //   RecordIntake          Handles the offsets without records.
@@ -21,7 +21,7 @@ import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-pr
 import { isOldEntry } from '../../../../common/protocol/old-formats/message-run.ts';
 import { batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
 import { recordBytesLength, wholeRecordBytes } from '../../../../common/protocol/writer.ts';
-import { CopyPosition } from '../rules/copy/copy-position.ts';
+import { MirrorPosition } from '../rules/copy/mirror-position.ts';
 import {
   CopyFailedError,
   type CopyFailure,
@@ -103,7 +103,7 @@ export class PartitionCopy {
   fencedEpoch: number | undefined;
   readonly #newBatches: NewBatches;
   #link: CopyLink | undefined;
-  readonly #position = new CopyPosition();
+  readonly #position = new MirrorPosition();
   #emptyAnswers = new EmptyAnswers();
   /** The last batch of the local log is read before the first fetch, and again after a rejected write. */
   #knowsLastBatch = false;

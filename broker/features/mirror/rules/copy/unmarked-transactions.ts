@@ -12,7 +12,7 @@ import type { CopyFailure } from './copy-problems.ts';
 
 type UnmarkedTransaction = TopicMirrorRecordUnmarkedTransaction;
 
-export interface OpenTransaction {
+export interface OpenCopiedTransaction {
   readonly producerId: number;
   readonly firstOffset: number;
   /** Of its last batch. */
@@ -34,7 +34,7 @@ export class UnmarkedTransactions {
   readonly #producers: () => ProducerState;
   #found: readonly UnmarkedTransaction[];
   /** By producer, the transactions that were open when the source's epoch changed. Only these can have lost their markers. */
-  #inherited = new Map<number, OpenTransaction>();
+  #inherited = new Map<number, OpenCopiedTransaction>();
   #inheritedAt = -1;
 
   /** `producers` returns the present state of the local log. `stored` is from the metadata. */
@@ -51,7 +51,7 @@ export class UnmarkedTransactions {
     );
   }
 
-  #open(): OpenTransaction[] {
+  #open(): OpenCopiedTransaction[] {
     const producers = this.#producers();
     return Array.from(producers.transactions.openProducers(), (producerId) => {
       const { currentTxnFirstOffset: firstOffset, batches } = producers.get(producerId)!;
@@ -80,13 +80,13 @@ export class UnmarkedTransactions {
   }
 
   /** Returns the transaction for which `clearBytes` has stopped at this batch. */
-  inheritedBy(batch: Uint8Array): OpenTransaction {
+  inheritedBy(batch: Uint8Array): OpenCopiedTransaction {
     return this.#inherited.get(Number(batchProducerId(batch, 0)))!;
   }
 
   /** Takes the outcomes of that transaction and of the batch at the source. Returns undefined if the batch may be appended. */
   onOutcomes(
-    { producerId, firstOffset, lastOffset }: OpenTransaction,
+    { producerId, firstOffset, lastOffset }: OpenCopiedTransaction,
     isCommitted: boolean,
     commitsNext: boolean,
   ): CopyFailure | undefined {
@@ -102,19 +102,19 @@ export class UnmarkedTransactions {
   }
 
   /** Call it when the copy has all records of the answer. Returns the open transactions that have ended in the source, and are not found yet. */
-  unknown({ startOffset, lastStableOffset }: StableOffsets): OpenTransaction[] {
+  unknown({ startOffset, lastStableOffset }: StableOffsets): OpenCopiedTransaction[] {
     const { firstOpen } = this.#producers().transactions;
     if (firstOpen === undefined || firstOpen >= lastStableOffset) return [];
     const known = new Set(this.found.map(({ producerId }) => producerId));
     // The source's last stable offset is never below its start, so it says nothing about a transaction that begins there.
-    const hasEnded = (open: OpenTransaction): boolean =>
+    const hasEnded = (open: OpenCopiedTransaction): boolean =>
       Math.max(open.firstOffset, startOffset) < lastStableOffset;
     return this.#open()
       .filter((open) => hasEnded(open) && !known.has(open.producerId))
       .slice(0, transactionsMax - known.size);
   }
 
-  onFound({ producerId, firstOffset }: OpenTransaction, isCommitted: boolean): void {
+  onFound({ producerId, firstOffset }: OpenCopiedTransaction, isCommitted: boolean): void {
     const others = this.found.filter((one) => one.producerId !== producerId);
     this.#found = [{ producerId, firstOffset, isCommitted }, ...others].slice(0, transactionsMax);
   }

@@ -2,14 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CopyPosition } from './copy-position.ts';
+import { MirrorPosition } from './mirror-position.ts';
 
 const lastBatch = { baseOffset: 110, lastOffset: 119, crc: 1, time: 0 };
 const nextBatch = { ...lastBatch, baseOffset: 120, lastOffset: 129 };
 const copied = { logEnd: 120, lastBatch, lastEpoch: 7 };
 
-function checkedAt(logEnd: number): CopyPosition {
-  const position = new CopyPosition();
+function checkedAt(logEnd: number): MirrorPosition {
+  const position = new MirrorPosition();
   position.onChecked(logEnd);
   return position;
 }
@@ -47,10 +47,10 @@ test('an answer is dropped if the source begins earlier than it had told', () =>
 });
 
 for (const [title, position, batch, epoch, metadataEpoch, verdict] of [
-  ['the last batch', new CopyPosition(), lastBatch, 7, 8, 'equals-last'],
-  ['the last batch in another epoch', new CopyPosition(), lastBatch, 8, 8, 'needs-comparison'],
-  ['another checksum', new CopyPosition(), { ...lastBatch, crc: 2 }, 7, 7, 'needs-comparison'],
-  ['a later batch before the check', new CopyPosition(), nextBatch, 7, 7, 'needs-comparison'],
+  ['the last batch', new MirrorPosition(), lastBatch, 7, 8, 'equals-last'],
+  ['the last batch in another epoch', new MirrorPosition(), lastBatch, 8, 8, 'needs-comparison'],
+  ['another checksum', new MirrorPosition(), { ...lastBatch, crc: 2 }, 7, 7, 'needs-comparison'],
+  ['a later batch before the check', new MirrorPosition(), nextBatch, 7, 7, 'needs-comparison'],
   ['a later batch after the check', checkedAt(120), nextBatch, 8, 8, 'continues'],
   ['a new epoch that the metadata lacks', checkedAt(120), nextBatch, 8, -1, 'new-leader'],
   ['a checked overlap', checkedAt(120), { ...lastBatch, lastOffset: 125 }, 7, 7, 'checked-already'],

@@ -41,7 +41,7 @@ interface CopiedEnd {
   readonly lastEpoch: number | undefined;
 }
 
-export class CopyPosition {
+export class MirrorPosition {
   #step: CopyStep = 'check-last';
   #sourceStart = 0;
   /** The end of the log when the source partition last passed the check. */
