@@ -439,7 +439,7 @@ scenario('a follower skips to no object that was listed while the folders may be
   await cluster.until(() => storage!.uploadedOffset(cluster.replica(1).leader!) === 4);
   await cluster.start([2]);
   await cluster.untilWhole();
-  assert.equal(storage!.link.ownership.mayChange, false, 'the cluster still asks for its original');
+  assert.equal(storage!.bucket.link.ownership.mayChange, false, 'the cluster still asks for its original');
   // In a copy, the object with the offsets 2 and 3 may have the records of the original.
   assert.equal(cluster.log(2).localStartOffset, 2);
 });

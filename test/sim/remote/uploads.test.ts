@@ -154,9 +154,9 @@ scenario(
     await cluster.create(orders, [1]);
     await fixture.write(3);
     const storage = cluster.broker(1).tiered!;
-    await cluster.until(() => storage.link.ownership.isConfirmed);
+    await cluster.until(() => storage.bucket.link.ownership.isConfirmed);
     const foreign = { id: pointId(ownerName(1, 1), 1), timeMs: 0, failedPartitions: 0 };
-    const foreignKey = pointKey(storage.link.points.clusterId, foreign);
+    const foreignKey = pointKey(storage.bucket.link.points.clusterId, foreign);
     fixture.bucket.objects.set(foreignKey, new Uint8Array(1));
     // The broker trusts its last answer about the owner for 30 s.
     await fixture.sleep(30_000);
