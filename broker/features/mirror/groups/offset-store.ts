@@ -9,6 +9,7 @@ import { wallMs } from '../../../../common/base/brand.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import type { GroupMachine } from '../../../core/group/group-machine.ts';
+import type { GroupRecord } from '../../../core/group/group-records.ts';
 import type { OffsetToCopy } from '../rules/groups/offset-copy.ts';
 import { partitionsOf } from '../../../core/group/consumer/partitions.ts';
 import { noShareTopics, takesCopy } from '../../share-groups/rules/group/share-topics.ts';
@@ -18,6 +19,7 @@ import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import { startOffsetsOf, type SummaryDependencies } from '../../share-groups/group/start-offsets.ts';
 import { type StateWorker, resetErrorCode } from '../../share-groups/group/state-worker.ts';
+import { isLocalCommit } from '../rules/groups/started-topics.ts';
 
 export interface OffsetStoreDependencies extends SummaryDependencies {
   readonly groups: Pick<CoordinatorHost, 'ask' | 'machineOf' | 'shards' | 'partitionOf'>;
@@ -95,7 +97,9 @@ export class OffsetStore {
     if (machine === undefined) return outdated;
     const command = { groupId, offsets };
     // A decision changes nothing by itself. The other passes must learn of the write before it is committed.
-    const hasChanged = machine.decide('copyOffsets', command, wallMs(clock.wall())).records.length > 0;
+    const { records } = machine.decide('copyOffsets', command, wallMs(clock.wall()));
+    const hasChanged = records.length > 0;
+    if (hasChanged) assertSafeCopy(machine, offsets, records);
     if (hasChanged) this.#beginWrite(pass, groupId);
     const answer = await groups.ask(groupId, 'copyOffsets', command);
     return answer instanceof CoordinatorRefusal ? refused(answer.errorCode) : { ...answer, hasChanged };
@@ -151,5 +155,25 @@ export class OffsetStore {
     if (code === errorCode.NON_EMPTY_GROUP)
       return notStored('The start offsets of a share group can be copied only while it has no members here.');
     return code === errorCode.NONE ? { hasChanged: true, capped } : refused(code);
+  }
+}
+
+/** Invariant 4 of mirrors, for the records that the coordinator is about to write. */
+function assertSafeCopy(
+  { view }: GroupMachine,
+  offsets: readonly OffsetToCopy[],
+  records: readonly GroupRecord[],
+): void {
+  const ends = new Map(
+    offsets.map(({ topicId, partition, endOffset }) => [`${topicId}/${partition}`, endOffset]),
+  );
+  for (const record of records) {
+    if (record.type !== 'OffsetCommit' || record.value === null) continue;
+    const { group, topic, partition } = record.key;
+    const { offset, topicId } = record.value;
+    assert(offset <= ends.get(`${topicId}/${partition}`)!, 'no copied offset is beyond the local end');
+    const stored = view.offsets.get(group, topic, partition);
+    const isLocal = stored !== undefined && isLocalCommit(stored, view.catalog.visibleById(topicId)!);
+    assert(!isLocal, 'no copied offset replaces the local commit of a group');
   }
 }
