@@ -188,7 +188,7 @@ export const mutants: readonly PlantedBug[] = [
     file: 'broker/features/mirror/rules/sync/topic-plan.ts',
     find: "(mirror.phase === 'copying' || mirror.phase === 'holding')",
     replace: 'true',
-    expects: /a promoted topic keeps its settings/,
+    expects: /takes no layout of its source after its promotion/,
     words: ['sync/topics', 'follows its source no longer'],
   },
   {
