@@ -89,7 +89,7 @@ const commandEntry = join(process.cwd(), 'cli/main.ts');
 const brokerEntry = join(process.cwd(), 'broker/main.ts');
 /** What only the broker, the operator, the console or a command without a cluster needs. */
 const notForClients =
-  /\/(?:broker\/main|broker\/offline\/[^/]+|cli\/convert\/convert|(?:operator|console)\/main)\.ts$/;
+  /\/(?:broker\/main|broker\/(?:offline|features\/backups\/real)\/[^/]+|cli\/convert\/convert|(?:operator|console)\/main)\.ts$/;
 
 /**
  * Returns the file of a module that every broker loads at its start. There are three such files: one for the parser of the command

@@ -2,7 +2,7 @@
  * The routes of a build: the admin endpoint and the console by their OpenAPI documents, the schema registry by its table, and the versions
  * of the Kafka APIs by ApiVersions.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as registryModule from '../../../../broker/features/registry/rules/routes.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../../common/protocol/generated/api-versions.ts';
@@ -68,7 +68,10 @@ export async function consoleOffers(broker: CaudalPeer): Promise<readonly NamedO
 
 /** The registry has no schemas of its answers. ../registry.test.ts compares those of a release with today's. */
 export async function registryOffers(root: string): Promise<readonly NamedOffer[]> {
-  const file = join(root, 'broker/features/registry/rules/routes.ts');
+  // Earlier releases have the routes in the second folder.
+  const file = ['features/registry/rules', 'core/registry']
+    .map((folder) => join(root, 'broker', folder, 'routes.ts'))
+    .find((path) => existsSync(path))!;
   const { registryRoutes, requestOfRoute } = (await import(file)) as typeof registryModule;
   // All routes share one parser of queries. It gets each word of its file, and keeps those that it knows.
   const words = readFileSync(file, 'utf8').match(/\w+/g)!;
