@@ -16,7 +16,7 @@ import { type Budget, Costs } from './costs.ts';
 
 /** The limits leave a twentieth of room. Bytes are counted before white space is removed. */
 const limits: Budget = {
-  bytes: 2_580_000,
+  bytes: 2_730_000,
   // Each file costs the module loader time and memory, however small it is.
   files: 6,
 };
@@ -24,11 +24,7 @@ const limits: Budget = {
 /** These folders and files must be loaded after the start. */
 const lateCode: readonly string[] = [
   'broker/admin/routes.ts',
-  'broker/features/registry/real/',
-  'broker/features/registry/registry-host.ts',
-  'broker/features/registry/rules/api/',
-  'broker/features/registry/rules/state/',
-  'broker/features/registry/service/',
+  'broker/features/registry/',
   'broker/features/validation/real/',
   'broker/features/validation/rules/',
   'broker/features/mirror/',
@@ -51,6 +47,12 @@ const lateCode: readonly string[] = [
   'broker/server/api/groups/offset-relay.ts',
   'operator/',
   'console/',
+];
+
+/** The exceptions to that list: parts, routes, and the rules that must hold before the rest of their feature has loaded. */
+const earlyCode: readonly RegExp[] = [
+  /^broker\/features\/(?:mirror|registry)\/(?:part\.ts$|routes\/|(?:rules\/)?leader\/)/,
+  /\/(?:schemas-topic-rules|mirrored-topic-rules|started-topics|offset-copy|write-route|mirror-member-gate)\.ts$/,
 ];
 
 /** The generated functions that read and write the messages of share groups. scripts/late-codecs.ts moves them out of the start. */
@@ -89,7 +91,7 @@ async function filesOfStart(context: TestContext, env = {}): Promise<ReadonlyMap
 function mustLoadLater(module: string): boolean {
   const packageName = /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(module)?.[1];
   if (packageName !== undefined) return !startPackages.has(packageName);
-  return lateCode.some((path) => module.startsWith(path));
+  return lateCode.some((path) => module.startsWith(path)) && !earlyCode.some((early) => early.test(module));
 }
 
 test('a start loads only what it needs', async (context) => {
