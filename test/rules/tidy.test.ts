@@ -6,11 +6,11 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import test from 'node:test';
 import { acceptsAnyError, withoutFixedSeed } from './tidy/assertions.ts';
 import { borrowedHelpers, crowdedFolders, misplacedTests } from './tidy/folders.ts';
-import { importCycles, layers, layerViolations } from './tidy/layers.ts';
+import { importCycles, layers, layerViolations, featureUses } from './tidy/layers.ts';
 import { unaskedNodeInternals } from './tidy/node-internals.ts';
 import { isOutsideLayers, isTypeScript, root, type SourceFile, trackedFiles } from '../support/repository.ts';
 import * as shape from './tidy/shape.ts';
@@ -97,18 +97,35 @@ test('each folder imports only what the import table allows', () => {
   assertFinds(
     check,
     'broker/host/coordinator/x.ts',
-    "import type { X } from '../share/x.ts';",
+    "import type { X } from '../transactions/x.ts';",
     "import '../replication/x.ts';",
   );
   assertFinds(
     check,
     'broker/host/replication/x.ts',
-    "await import('../remote/x.ts');",
+    "await import('../kept/x.ts');",
     "import '../broker-calls.ts';",
   );
   assert.notDeepEqual(check({ path: 'broker/host/without-row/x.ts', text: '' }), []);
   assert.notDeepEqual(check({ path: 'elsewhere/x.ts', text: '' }), []);
   assertClean(check, layered);
+});
+
+test('only the seams import a feature, and a feature imports only those that it builds on', () => {
+  const importing = (from: string, to: string): string =>
+    `import './${posix.relative(posix.dirname(from), to)}';`;
+  for (const [from, forbidden, allowed] of [
+    ['host/replication/x.ts', 'features/mirror/rules/x.ts', 'core/partition/x.ts'],
+    ['process/x.ts', 'features/registry/real/x.ts', 'parts/x.ts'],
+    ['core/controller/feature-rules.ts', 'features/folds/x.ts', 'features/folds/rules/x.ts'],
+    ['broker.ts', 'features/registry/real/x.ts', 'features/registry/part.ts'],
+    ['features/folds/x.ts', 'features/mirror/x.ts', 'features/protection/x.ts'],
+    ['features/folds/rules/x.ts', 'features/folds/x.ts', 'core/metadata/x.ts'],
+  ] as const)
+    assertFinds(layerViolations, `broker/${from}`, importing(from, forbidden), importing(from, allowed));
+  const names = Object.keys(featureUses);
+  for (const [name, uses] of Object.entries(featureUses))
+    for (const used of uses) assert.ok(names.indexOf(used) < names.indexOf(name), `${name} uses ${used}`);
 });
 
 test('the import table has one row per folder, and names only folders with a row', () => {

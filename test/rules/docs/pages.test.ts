@@ -59,7 +59,11 @@ test('the map in ARCHITECTURE.md names each folder of the import table with its 
     ([, folders, colour]) =>
       Array.from(folders!.matchAll(/`([^`]+)`/g), ([, path]) => `${path!}: ${colour!}`),
   );
-  assert.deepEqual(mapped.toSorted(), layers.map(({ path, colour }) => `${path}: ${colour}`).toSorted());
+  // All features have the same subfolders, which the map names once.
+  const rows = layers.map(
+    ({ path, colour }) => `${path.replace(/features\/[^/]+\//, 'features/*/')}: ${colour}`,
+  );
+  assert.deepEqual(mapped.toSorted(), [...new Set(rows)].toSorted());
 });
 
 test('make test runs a test for each claim that needs no Kubernetes', async () => {

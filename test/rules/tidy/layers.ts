@@ -170,7 +170,7 @@ const features: readonly Layer[] = Object.entries(featureUses).flatMap(([name, u
 });
 
 /** The only files of the broker outside of `broker/features` that may import a feature, with the folders that they may import. */
-export const seams: Readonly<Record<string, readonly string[]>> = {
+const seams: Readonly<Record<string, readonly string[]>> = {
   'broker/broker.ts': featureNames.map(featureFolder),
   'broker/process/feature-endpoints.ts': featureNames.map(featureFolder),
   'broker/core/controller/feature-rules.ts': featureNames.map(rulesOf),
