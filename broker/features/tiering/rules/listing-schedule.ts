@@ -12,17 +12,17 @@ export interface ListingResult {
   readonly hasInvalid: boolean;
 }
 
-/** The present state of the partition. */
+/** The present state of the partition. Each partition asks once a second, so the costly facts are found only when they decide. */
 export interface ListingFacts {
   readonly damagesVersion: number;
   /** Some offsets are neither on the disk nor in an object. */
-  readonly hasGaps: boolean;
+  readonly hasGaps: () => boolean;
   readonly mayWrite: boolean;
   /** Objects that end at or below this offset may be deleted. */
   readonly deletableBelow: number;
   /** The period of a kept object has ended since the last listing. */
-  readonly hasEndedPeriod: boolean;
-  readonly deletesInvalid: boolean;
+  readonly hasEndedPeriod: () => boolean;
+  readonly deletesInvalid: () => boolean;
 }
 
 /** The minimum time between two listings. */
@@ -43,9 +43,11 @@ export class ListingSchedule {
     if (ageMs < listingRestMs) return false;
     if (now >= this.#plannedAt || damagesVersion !== facts.damagesVersion) return true;
     // An administrator may put a missing object back.
-    if (ageMs >= gapListingMs && facts.hasGaps) return true;
+    if (ageMs >= gapListingMs && facts.hasGaps()) return true;
     if (!facts.mayWrite) return false;
-    return firstEnd <= facts.deletableBelow || facts.hasEndedPeriod || (hasInvalid && facts.deletesInvalid);
+    return (
+      firstEnd <= facts.deletableBelow || facts.hasEndedPeriod() || (hasInvalid && facts.deletesInvalid())
+    );
   }
 
   /** `expectsLatePut`: a put of the former leader may still arrive. */

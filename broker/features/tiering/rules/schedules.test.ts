@@ -10,11 +10,11 @@ import { UploadMemory } from './upload-memory.ts';
 
 const quiet: ListingFacts = {
   damagesVersion: 0,
-  hasGaps: false,
+  hasGaps: () => false,
   mayWrite: true,
   deletableBelow: 0,
-  hasEndedPeriod: false,
-  deletesInvalid: false,
+  hasEndedPeriod: () => false,
+  deletesInvalid: () => false,
 };
 const listed = { damagesVersion: 0, firstEnd: 100, hasInvalid: true };
 
@@ -28,10 +28,10 @@ test('a leader lists again only for a reason, and not within 10 s', () => {
     [10_000, { deletableBelow: 100 }, true],
     [10_000, { deletableBelow: 100, mayWrite: false }, false],
     [10_000, { damagesVersion: 1, mayWrite: false }, true],
-    [10_000, { hasEndedPeriod: true }, true],
-    [10_000, { deletesInvalid: true }, true],
-    [29_999, { hasGaps: true }, false],
-    [30_000, { hasGaps: true }, true],
+    [10_000, { hasEndedPeriod: () => true }, true],
+    [10_000, { deletesInvalid: () => true }, true],
+    [29_999, { hasGaps: () => true }, false],
+    [30_000, { hasGaps: () => true }, true],
   ];
   for (const [now, facts, isDue] of rows)
     assert.equal(schedule.isDue(now, { ...quiet, ...facts }), isDue, JSON.stringify([now, facts]));

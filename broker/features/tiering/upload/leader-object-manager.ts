@@ -373,11 +373,11 @@ export class LeaderObjectManager {
     const deletableBelow = this.#deletableBelow;
     return this.#schedule.isDue(this.#now, {
       damagesVersion: this.place.damages.version,
-      hasGaps: this.gaps.length > 0,
+      hasGaps: () => this.gaps.length > 0,
       mayWrite: this.#context.mayWrite(),
       deletableBelow,
-      hasEndedPeriod: this.#kept?.hasExpired === true,
-      deletesInvalid: mayDeleteInvalid(this.place.leader, deletableBelow),
+      hasEndedPeriod: () => this.#kept?.hasExpired === true,
+      deletesInvalid: () => mayDeleteInvalid(this.place.leader, deletableBelow),
     });
   }
 
