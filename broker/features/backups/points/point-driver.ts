@@ -214,7 +214,7 @@ export class PointDriver {
 
   /**
    * Deletes the points that need not stay, and then the point files that no kept point uses. In this order, a crash leaves
-   * no point without its point files. `point files` were listed before the leaders saved the newest point.
+   * no point without its point files. `files` were listed before the leaders saved the newest point.
    */
   async #deleteOthers(
     points: readonly ListedPoint[],

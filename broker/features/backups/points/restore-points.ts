@@ -7,8 +7,7 @@
 //        +--> writes the point last (point-store.ts)       uploads objects and point files
 //
 // The newest point also names the cluster that owns the objects, so every broker checks it before a put or a delete
-// (`../../bucket/owner/ownership.ts`). Heartbeats show a restore that this cluster is alive (`heartbeat.ts`).
-//
+// (`../../bucket/owner/ownership.ts`). Heartbeats show a restore that this cluster is alive (`../../bucket/points/heartbeat.ts`).
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -44,7 +43,7 @@ const tickMs = 1_000;
 /** The tick until the bucket is tested. It is short, because uploads wait for the first check of the ownership. */
 const firstTicksMs = 100;
 /** A point file of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
-const copyMemoryBytes = 24 << 20;
+const fileMemoryBytes = 24 << 20;
 
 export class RestorePoints {
   readonly jobs: SaveJobs;
@@ -62,7 +61,7 @@ export class RestorePoints {
     const { ports, storage, replicas, tiered } = options;
     const { calls, check, ownership, points: store, catalog } = tiered.bucket.link;
     const { uploadBytesMax } = bucketLimitsWithin(ports.memoryBytesMax);
-    const copying = new ConcurrencyLimit(Math.max(1, Math.floor(uploadBytesMax / copyMemoryBytes)));
+    const copying = new ConcurrencyLimit(Math.max(1, Math.floor(uploadBytesMax / fileMemoryBytes)));
     this.store = store;
     this.catalog = catalog;
     this.#options = options;

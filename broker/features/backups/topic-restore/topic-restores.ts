@@ -1,4 +1,4 @@
-// The restores of single topics on one broker, while the cluster runs. A restore point files the records of a restore point
+// The restores of single topics on one broker, while the cluster runs. A restore copies the records of a restore point
 // into a new, hidden topic, which gets its name when it is complete.
 //
 //   active controller (restore-driver.ts)       each leader (fill-jobs.ts, partition-fill.ts)

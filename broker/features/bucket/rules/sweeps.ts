@@ -11,8 +11,8 @@ import { bucketLimits } from '../../../limits.ts';
 export interface Sweep extends Removal {
   /** A monotonic time. */
   dueAt: number;
-  stage: /** The objects that must be kept still need their notes in the bucket. */
-  'noting' | 'first' | 'repeated';
+  /** `noting`: the objects that must be kept still need their notes in the bucket. */
+  stage: 'noting' | 'first' | 'repeated';
 }
 
 /** The numbers of objects that a sweep has found. */
