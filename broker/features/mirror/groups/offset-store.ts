@@ -99,8 +99,10 @@ export class OffsetStore {
     // A decision changes nothing by itself. The other passes must learn of the write before it is committed.
     const { records } = machine.decide('copyOffsets', command, wallMs(clock.wall()));
     const hasChanged = records.length > 0;
-    if (hasChanged) assertSafeCopy(machine, offsets, records);
-    if (hasChanged) this.#beginWrite(pass, groupId);
+    if (hasChanged) {
+      assertSafeCopy(machine, offsets, records);
+      this.#beginWrite(pass, groupId);
+    }
     const answer = await groups.ask(groupId, 'copyOffsets', command);
     return answer instanceof CoordinatorRefusal ? refused(answer.errorCode) : { ...answer, hasChanged };
   }
