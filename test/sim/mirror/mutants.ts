@@ -188,7 +188,7 @@ export const mutants: readonly PlantedBug[] = [
     file: 'broker/features/mirror/rules/sync/topic-plan.ts',
     find: "(mirror.phase === 'copying' || mirror.phase === 'holding')",
     replace: 'true',
-    expects: /takes no layout of its source after its promotion/,
+    expects: /a promoted topic keeps its settings/,
     words: ['sync/topics', 'follows its source no longer'],
   },
   {

@@ -241,10 +241,11 @@ mirrorStory(
     await untilMirrored(clusters, 'payments');
     await release(clusters, 'promote', ['orders']);
     for (const name of ['orders', 'payments']) await setOnTopic(source, name, { 'retention.ms': '1000' });
-    await createPartitions(source.cluster, new Map([['orders', 2]]));
     await severalPasses(clusters);
     assert.deepEqual(settingsOf(target, 'payments'), { 'retention.ms': '1000' });
     assert.deepEqual(settingsOf(target, 'orders'), {}, 'a promoted topic keeps its settings');
+    await createPartitions(source.cluster, new Map([['orders', 2]]));
+    await severalPasses(clusters);
     assert.equal(target.partitions().length, 1);
 
     await deleteTopics(target.cluster, ['orders']);
