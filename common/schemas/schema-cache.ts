@@ -23,10 +23,11 @@ export class SchemaCache<T extends { readonly characters: number }> {
     if (known !== undefined && (known.expiresMs === Infinity || known.expiresMs > this.#timing.now()))
       return known.value;
     const added: SchemaCacheEntry<T> = { value: load(), expiresMs: Infinity };
-    // The size is known only after the load.
+    // The size is known only after the load. A schema that exceeds the limit alone is not kept.
     this.#entries.set(key, added, 0);
     void added.value.then(
-      ({ characters }) => this.#entries.set(key, added, characters),
+      ({ characters }) =>
+        characters > charactersMax ? this.#entries.delete(key) : this.#entries.set(key, added, characters),
       () => (added.expiresMs = this.#timing.now() + this.#timing.retryAfterMs),
     );
     return added.value;
