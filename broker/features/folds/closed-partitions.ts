@@ -28,7 +28,6 @@ import type { FoldTarget } from './fold-target.ts';
 import type { ForwardedBatches, ClientBatch } from './forwarded-batches.ts';
 import { producerIdOf } from './lane-batches.ts';
 import { decodeHandover, encodeHandover } from './rules/producer-handover.ts';
-import { inheritedProducers, inheritProducers } from './leader/partition-rules.ts';
 
 /** A batch for a closed partition, as the client has sent it. */
 export interface ClosedWrite
@@ -95,7 +94,7 @@ export class ClosedPartitions {
   routeOf(closed: FoldingLeader, connection: object): FoldedBatchRoute {
     const { topic, fold, leader } = closed;
     if (fold.phase !== 'undo') return this.hasFinalRecords(closed) ? 'forward' : 'wait';
-    if (inheritedProducers(leader, fold.id) === undefined) {
+    if (this.#context.inheritedProducers.of(leader, fold.id) === undefined) {
       void this.#askForProducers(closed);
       return 'wait';
     }
@@ -130,7 +129,7 @@ export class ClosedPartitions {
     );
     if (response?.errorCode === errorCode.NONE) {
       const producers = new Map(decodeHandover(response.handover).map((one) => [one.producerId, one]));
-      inheritProducers(leader, fold.id, producers);
+      this.#context.inheritedProducers.replace(leader, fold.id, producers);
     } else if (!this.#context.isStopped()) await sleep(this.#context.ports.timers, retryMs);
     this.#asking.delete(leader);
   }

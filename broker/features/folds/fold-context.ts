@@ -11,6 +11,7 @@ import type { BrokerCalls } from '../../host/broker-calls.ts';
 import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
 import type { ReadPath } from '../../host/replication/read/read-path.ts';
 import type { HostedTopic, ReplicaManager } from '../../host/replication/replica-manager.ts';
+import type { InheritedProducers } from './leader/partition-rules.ts';
 
 export interface FoldOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression' | 'random'>;
@@ -19,6 +20,7 @@ export interface FoldOptions {
   readonly controller: ControllerGate;
   readonly isActiveController: () => boolean;
   readonly replicas: ReplicaManager;
+  readonly inheritedProducers: InheritedProducers;
   readonly readPath: ReadPath;
   /** Returns undefined if there are no other brokers. */
   readonly peersFor: (purpose: string) => BrokerPeers | undefined;

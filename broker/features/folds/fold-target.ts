@@ -20,7 +20,6 @@ import { waitBriefly, type FoldContext, foldingLeader } from './fold-context.ts'
 import type { KeyMerges } from './key-merges.ts';
 import { producerIdOf } from './lane-batches.ts';
 import { decodeHandover, encodeHandover } from './rules/producer-handover.ts';
-import { inheritedProducers, inheritProducers } from './leader/partition-rules.ts';
 
 export class FoldTarget {
   readonly #context: FoldContext;
@@ -67,7 +66,9 @@ export class FoldTarget {
     const laneId = producerIdOf(batch);
     if (laneId < 0) return undefined;
     const { leader } = found;
-    const inherited = inheritedProducers(leader, foldId) ?? inheritProducers(leader, foldId, new Map());
+    const { inheritedProducers } = this.#context;
+    const inherited =
+      inheritedProducers.of(leader, foldId) ?? inheritedProducers.replace(leader, foldId, new Map());
     const [state] = decodeHandover(request.handover);
     if (state === undefined) inherited.delete(laneId);
     else inherited.set(laneId, state);

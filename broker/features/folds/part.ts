@@ -16,7 +16,7 @@ import type { PartitionsPart } from '../../parts/partitions.ts';
 import { foldPartitionsApi } from '../../../common/protocol/generated/fold-partitions.ts';
 import { afterApproval } from './routes/fold-partitions.ts';
 import type { GroupProtection } from '../protection/group-protection.ts';
-import { withFoldRules } from './leader/partition-rules.ts';
+import { InheritedProducers, withFoldRules } from './leader/partition-rules.ts';
 
 export function foldsPart(
   context: BrokerContext,
@@ -25,7 +25,8 @@ export function foldsPart(
   protection: GroupProtection,
 ): Part {
   const { ports, brokerId, metadata, controller, cluster, node } = context;
-  replicas.extendRules(withFoldRules);
+  const inheritedProducers = new InheritedProducers();
+  replicas.extendRules((usual) => withFoldRules(usual, inheritedProducers));
   const folds = new Folds({
     ports,
     brokerId,
@@ -33,10 +34,18 @@ export function foldsPart(
     controller,
     isActiveController: () => node?.quorum?.isHere ?? true,
     replicas,
+    inheritedProducers,
     readPath: backgroundReads,
     peersFor: (purpose) => cluster.peers?.(purpose),
   });
-  const gate = new FoldGate({ produce, replicas, folds, crc32c: ports.crc32c, partitionVerifier });
+  const gate = new FoldGate({
+    produce,
+    replicas,
+    folds,
+    inheritedProducers,
+    crc32c: ports.crc32c,
+    partitionVerifier,
+  });
   return {
     gate,
     compactionLimit,

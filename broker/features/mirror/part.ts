@@ -15,6 +15,7 @@ import { describeMirrorsRoute, unlessNoMirror } from './routes/describe-mirrors.
 import { alterMirrorApi } from '../../../common/protocol/generated/alter-mirror.ts';
 import { describeMirrorsApi } from '../../../common/protocol/generated/describe-mirrors.ts';
 import { MirrorMemberGate } from './groups/mirror-member-gate.ts';
+import { LogCuts } from './leader/log-cuts.ts';
 import { withMirrorRules } from './leader/partition-rules.ts';
 
 export interface MirrorPart extends Part {
@@ -30,21 +31,22 @@ export function mirrorCommandRoutes(part: () => MirrorPart | undefined): AnyRout
 
 export function mirrorPart(dependencies: MirrorDependencies): MirrorPart {
   const { context } = dependencies;
+  const { replicas, membership } = dependencies.partitions;
+  const logCuts = new LogCuts(replicas.store, context.ports);
   let metrics: MetricRegistry | undefined;
   const memberGate = new MirrorMemberGate(dependencies.groups.groups, context.image);
   dependencies.groups.setMemberGate(memberGate);
   const mirrors = onDemand({
     importCode: () => import('./running-mirrors.ts'),
     create: ({ RunningMirrors }) => {
-      const running = new RunningMirrors(dependencies, memberGate);
+      const running = new RunningMirrors(dependencies, memberGate, logCuts);
       if (metrics !== undefined) running.observe(metrics);
       return running;
     },
     stop: (running) => running.close(),
   });
   const { clock, timers } = context.ports;
-  const { replicas, membership } = dependencies.partitions;
-  replicas.extendRules((usual) => withMirrorRules(usual, replicas, context.ports));
+  replicas.extendRules((usual) => withMirrorRules(usual, replicas, logCuts));
   const gate = new MirrorGate({
     replicas,
     membership,

@@ -14,6 +14,7 @@ import { MirrorCopies } from './copy/mirror-copies.ts';
 import { CutSearches } from './cut/cut-searches.ts';
 import { WriteForwarder } from './forward/write-forwarder.ts';
 import { MirrorGroupWorker } from './groups/group-worker.ts';
+import type { LogCuts } from './leader/log-cuts.ts';
 import type { MirrorWorker } from './mirror-worker.ts';
 import { MirrorSources } from './source/mirror-sources.ts';
 import { ReservedNames } from './sync/reserved-names.ts';
@@ -49,7 +50,7 @@ export class RunningMirrors {
   readonly #driver: MirrorDriver;
   readonly #workers: MirrorWorker[] = [];
 
-  constructor(dependencies: MirrorDependencies, memberGate: MirrorMemberGate) {
+  constructor(dependencies: MirrorDependencies, memberGate: MirrorMemberGate, logCuts: LogCuts) {
     const { context, partitions } = dependencies;
     const { clusterId } = context.storage.identity;
     this.sources = new MirrorSources({ ...context, clusterId });
@@ -102,6 +103,7 @@ export class RunningMirrors {
     );
     this.#cuts = new CutSearches({
       ...context,
+      logCuts,
       clusterId,
       sources: this.sources,
       replicas: partitions.replicas,

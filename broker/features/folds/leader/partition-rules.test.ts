@@ -3,9 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { plainRules, type RuledLeader } from '../../../host/replication/partition-rules.ts';
-import { inheritProducers, withFoldRules } from './partition-rules.ts';
+import { InheritedProducers, withFoldRules } from './partition-rules.ts';
 
-const rules = withFoldRules({ ...plainRules, producer: () => undefined });
+const inherited = new InheritedProducers();
+const rules = withFoldRules({ ...plainRules, producer: () => undefined }, inherited);
 
 test('a log is a leftover if it ends before the first offset or the first epoch of a partition that has returned', () => {
   const topic = { partitions: [{}], fold: { history: [{ startOffset: 10, firstLeaderEpoch: 5 }] } };
@@ -23,7 +24,7 @@ test('a log is a leftover if it ends before the first offset or the first epoch 
 test('inherited state counts only for its leader, and only until its fold is done', () => {
   const fold = { id: 1, phase: 'drain', history: [] };
   const leader = { partition: 0, topicImage: { fold } } as unknown as RuledLeader;
-  inheritProducers(leader, 1, new Map([[7, { producerEpoch: 3, batches: [] } as never]]));
+  inherited.replace(leader, 1, new Map([[7, { producerEpoch: 3, batches: [] } as never]]));
   assert.equal(rules.producer(leader, 7)?.producerEpoch, 3);
   assert.equal(rules.producer({ ...leader }, 7), undefined);
   fold.phase = 'done';

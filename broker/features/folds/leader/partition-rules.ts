@@ -10,39 +10,40 @@ import { foldedState } from '../rules/producer-lanes.ts';
 
 type ProducersById = Map<number, ProducerEntry>;
 
-/** This state is not stored, and ends with its leader. */
-const inheritances = new WeakMap<
-  RuledLeader,
-  { readonly foldId: number; readonly producers: ProducersById }
->();
-
 /**
- * The producer state that the leader has got in this fold: a target from its closed partitions, a reopened partition from its target.
- * Undefined until it has got any.
+ * The producer state that leaders have got in a fold: a target from its closed partitions, a reopened partition from its target.
+ * It is not stored, and ends with its leader.
  */
-export function inheritedProducers(leader: RuledLeader, foldId: number): ProducersById | undefined {
-  const inheritance = inheritances.get(leader);
-  return inheritance?.foldId === foldId ? inheritance.producers : undefined;
+export class InheritedProducers {
+  readonly #byLeader = new WeakMap<
+    RuledLeader,
+    { readonly foldId: number; readonly producers: ProducersById }
+  >();
+
+  /** Undefined until the leader has got any state in this fold. */
+  of(leader: RuledLeader, foldId: number): ProducersById | undefined {
+    const known = this.#byLeader.get(leader);
+    return known?.foldId === foldId ? known.producers : undefined;
+  }
+
+  /** Returns `producers`. */
+  replace(leader: RuledLeader, foldId: number, producers: ProducersById): ProducersById {
+    this.#byLeader.set(leader, { foldId, producers });
+    return producers;
+  }
 }
 
-/** Replaces the inherited state of the leader, and returns `producers`. */
-export function inheritProducers(
-  leader: RuledLeader,
-  foldId: number,
-  producers: ProducersById,
-): ProducersById {
-  inheritances.set(leader, { foldId, producers });
-  return producers;
-}
-
-export const withFoldRules = (usual: PartitionRules): PartitionRules => ({
+export const withFoldRules = (
+  usual: PartitionRules,
+  inheritedProducers: InheritedProducers,
+): PartitionRules => ({
   ...usual,
   producer(leader, producerId) {
     const own = usual.producer(leader, producerId);
     const { fold } = leader.topicImage;
     if (fold === undefined) return own;
     const inherited =
-      fold.phase === 'done' ? undefined : inheritedProducers(leader, fold.id)?.get(producerId);
+      fold.phase === 'done' ? undefined : inheritedProducers.of(leader, fold.id)?.get(producerId);
     return foldedState(fold, leader.partition, { own, inherited });
   },
   hasLanes: (leader) => leader.topicImage.fold !== undefined,

@@ -8,7 +8,7 @@ import { assert } from '../../../../common/base/assert.ts';
 import { isClosed, isInFold, writerName } from '../../../core/metadata/feature-records/fold.ts';
 import type { FoldingLeader } from '../fold-context.ts';
 import type { ClosedPartitions, WrittenPartition } from '../closed-partitions.ts';
-import { inheritedProducers } from '../leader/partition-rules.ts';
+import type { InheritedProducers } from '../leader/partition-rules.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -24,6 +24,10 @@ import { recordsOf, topicOf } from '../../../server/api/produce/produce-preparat
 import { behindRefused, sequenceOf } from '../../../server/api/produce/refused-batches.ts';
 import { appendFolded, type AppendFoldedDependencies, type AppendToTarget } from './append-folded.ts';
 
+interface FoldGateDependencies extends AppendFoldedDependencies {
+  readonly inheritedProducers: InheritedProducers;
+}
+
 const notFinal = 'the partition changes its log in a fold, and waits for a replica';
 
 export class FoldGate implements ChainedGate {
@@ -31,9 +35,9 @@ export class FoldGate implements ChainedGate {
   /** Appends a batch to a target that this broker leads. */
   readonly appendToTarget: AppendToTarget = (request, context) =>
     appendFolded(this.#dependencies, this, request, context);
-  readonly #dependencies: AppendFoldedDependencies;
+  readonly #dependencies: FoldGateDependencies;
 
-  constructor(dependencies: AppendFoldedDependencies) {
+  constructor(dependencies: FoldGateDependencies) {
     this.#dependencies = dependencies;
   }
 
@@ -75,7 +79,7 @@ export class FoldGate implements ChainedGate {
     if (route === 'forward') return this.#forward(produce, closed, partition, recordsOf(data));
     assert(!isClosed(topic.image, data.index), 'a closed partition appends no batch of a client');
     assert(
-      inheritedProducers(leader, fold.id) !== undefined,
+      this.#dependencies.inheritedProducers.of(leader, fold.id) !== undefined,
       'a reopened partition has the producer state of its lane',
     );
     return undefined;

@@ -17,7 +17,7 @@ import { schemasTopicName } from '../../../core/metadata/feature-records/schemas
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { abortedIn } from '../../../log/read/log-reader.ts';
 import { openTransactionsAt } from '../../../log/read/open-transactions.ts';
-import { cutEmptiesLog, notePlannedCut } from '../leader/log-cuts.ts';
+import { cutEmptiesLog, type LogCuts } from '../leader/log-cuts.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { askEpochs, LogPair } from '../copy/common-end.ts';
@@ -40,7 +40,7 @@ export interface SearchedPartition {
 
 type FoundCut = Partial<SurveyMirrorResponseCut>;
 
-type SearchContext = ComparisonContext & StartsContext;
+type SearchContext = ComparisonContext & StartsContext & { readonly logCuts: LogCuts };
 
 /** Rejects with KafkaClientError, DiskError and CorruptLogError. */
 export async function searchCut(context: SearchContext, searched: SearchedPartition): Promise<FoundCut> {
@@ -90,7 +90,7 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
   // A log that would be empty is copied from its very start, because the source partition may have older records.
   if (removed === 'all') return { ...removeAll, hasCommonRecord: found.hasCommonRecord, lacksRecords };
   const copiesAgain = lacksRecords || (removed === 'some' && cutEmptiesLog(stored, found.offset));
-  notePlannedCut(leader, copiesAgain ? undefined : found.offset);
+  context.logCuts.onPlanned(leader, copiesAgain ? undefined : found.offset);
   const returnOffset = lacksRecords ? -1 : await returnOffsetInBucket(context, stored.log, found.offset);
   return { ...known, ...found, copiesAgain, lacksRecords, retainedOffset, returnOffset };
 }

@@ -19,6 +19,7 @@ import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { CopyContext } from '../copy/copy-context.ts';
+import type { LogCuts } from '../leader/log-cuts.ts';
 import { forOldController } from '../rules/cut/cut-offset.ts';
 import type { MirrorSources } from '../source/mirror-sources.ts';
 import { sourceProblem } from '../source/source-problem.ts';
@@ -29,6 +30,7 @@ export interface CutSearchesOptions
   extends Pick<CopyContext, 'ports' | 'replicas' | 'reads' | 'lookUps' | 'tiered'> {
   readonly image: () => MetadataImage;
   readonly clusterId: string;
+  readonly logCuts: LogCuts;
   readonly sources: Pick<MirrorSources, 'open'>;
 }
 

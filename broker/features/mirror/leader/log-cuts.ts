@@ -15,14 +15,6 @@ import type { BrokerPorts } from '../../../ports.ts';
 
 const retryMs = 1_000;
 
-/** A plan is not stored, and ends with its leader. */
-const plannedCuts = new WeakMap<RuledLeader, number | undefined>();
-
-/** Notes the result of the leader's last search for a cut. `offset` is undefined if that cut does not keep the records below it. */
-export function notePlannedCut(leader: RuledLeader, offset: number | undefined): void {
-  plannedCuts.set(leader, offset);
-}
-
 /**
  * Returns the offset from which the replica must remove its records. Undefined if it keeps them all. `cutInEpoch` is the leader epoch in
  * which this process has last cut the log, or -1.
@@ -52,12 +44,6 @@ export function awaitsCut(replica: RuledReplica, topic: TopicImage): boolean {
   return mirror.phase === 'cutting' || hasFailed || dueCut(replica, topic, Infinity) !== undefined;
 }
 
-/** Returns the offset of a planned or due cut, or Infinity. The local start must not pass it, also if the disk fills. */
-export function localStartMax(replica: RuledReplica, topic: TopicImage): number {
-  if (!awaitsCut(replica, topic)) return Infinity;
-  return dueCut(replica, topic, Infinity) ?? (replica.leader && plannedCuts.get(replica.leader)) ?? Infinity;
-}
-
 /** True if compaction may have dropped the older value of a key whose newer record is at or after `offset`. */
 const isCompactedBeyond = ({ log, compactionEnd }: StoredPartition, offset: number): boolean =>
   offset < Math.max(log.cleanedOffset, compactionEnd);
@@ -80,10 +66,25 @@ export class LogCuts {
   readonly #store: LogStore;
   readonly #ports: Pick<BrokerPorts, 'logger' | 'timers'>;
   readonly #cutInEpoch = new WeakMap<RuledReplica, number>();
+  /** A plan is not stored, and ends with its leader. */
+  readonly #planned = new WeakMap<RuledLeader, number | undefined>();
 
   constructor(store: LogStore, ports: Pick<BrokerPorts, 'logger' | 'timers'>) {
     this.#store = store;
     this.#ports = ports;
+  }
+
+  /** Notes the result of the leader's last search for a cut. `offset` is undefined if that cut does not keep the records below it. */
+  onPlanned(leader: RuledLeader, offset: number | undefined): void {
+    this.#planned.set(leader, offset);
+  }
+
+  /** Returns the offset of a planned or due cut, or Infinity. The local start must not pass it, also if the disk fills. */
+  localStartMax(replica: RuledReplica, topic: TopicImage): number {
+    if (!awaitsCut(replica, topic)) return Infinity;
+    return (
+      dueCut(replica, topic, Infinity) ?? (replica.leader && this.#planned.get(replica.leader)) ?? Infinity
+    );
   }
 
   /** Returns the work that applies the next cut. Undefined if none is due. */

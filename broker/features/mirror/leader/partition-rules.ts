@@ -15,11 +15,10 @@ import type { PartitionRules, RuledLeader } from '../../../host/replication/part
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { isCompacted } from '../../../log/log-config.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
-import type { BrokerPorts } from '../../../ports.ts';
 import { sourceEpochEnd } from '../rules/leader/source-epochs.ts';
 import { isUnprovenRetry } from '../rules/leader/unproven-retries.ts';
 import { LayoutTags } from './layout-tags.ts';
-import { awaitsCut, localStartMax, LogCuts } from './log-cuts.ts';
+import { awaitsCut, type LogCuts } from './log-cuts.ts';
 import { renewLostReset } from './log-reset.ts';
 
 const unknownOutcome =
@@ -35,9 +34,8 @@ const isOlderThanMirror = ({ epochs, partition }: PartitionLog, { mirror }: Topi
 export function withMirrorRules(
   usual: PartitionRules,
   replicas: Pick<ReplicaManager, 'store' | 'scheduleFlush'>,
-  ports: Pick<BrokerPorts, 'logger' | 'timers'>,
+  cuts: LogCuts,
 ): PartitionRules {
-  const cuts = new LogCuts(replicas.store, ports);
   const layouts = new LayoutTags();
   return {
     ...usual,
@@ -73,7 +71,7 @@ export function withMirrorRules(
       isWritable(topic, partition) ? usual.followedStartReason(topic, partition) : 'source-start',
     dueCut: (replica, topic) => cuts.dueWork(replica, topic),
     awaitsCut,
-    localStartMax,
+    localStartMax: (replica, topic) => cuts.localStartMax(replica, topic),
     layoutTags: (topic) => layouts.of(topic),
   };
 }

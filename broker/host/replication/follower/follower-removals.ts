@@ -70,9 +70,8 @@ export class FollowerRemovals {
   resume(leaderStart: Offset, uploadedFrom: number, resumption: LogResumption): Promise<void> {
     const replica = this.#replica;
     const isOlder = leaderStart >= replica.stored.log.logEndOffset;
-    const reason = isOlder
-      ? wholeLogReason(replica, this.#lossEpoch, this.#replica.followedStartReason())
-      : this.#replica.followedStartReason();
+    const usual = replica.followedStartReason();
+    const reason = isOlder ? wholeLogReason(replica, this.#lossEpoch, usual) : usual;
     return this.#store.truncator.restartAt(
       replica.stored,
       leaderStart,

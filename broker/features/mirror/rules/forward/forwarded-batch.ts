@@ -1,7 +1,7 @@
 // Marks a batch that a mirror forwards to its source cluster. The mark returns with the copy, so each leader can tell forwarded writes from
 // the writes of the source cluster's own clients.
 //
-// - A batch of an idempotent producer gets the id of its producer in the forwarded lane (`partition/mirror-producers.ts`).
+// - A batch of an idempotent producer gets the id of its producer in the forwarded lane (`partition/producer-id-ranges.ts`).
 // - Any other batch gets a fixed producer epoch. Brokers store that field, and nobody reads it in a batch without a producer id.
 //
 // The message formats 0 and 1 have neither field. In such a topic, all writes count as those of the source cluster's own clients.
