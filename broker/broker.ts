@@ -12,29 +12,22 @@
 //           finish   the parts end their work on the logs
 //           close    the metadata, and then the logs, with the marker of a clean shutdown
 
+import type { BucketStatus } from '../common/admin-api/bucket-status.ts';
 import type { MetricRegistry } from '../common/base/metrics.ts';
 import type { ConfigCache } from './core/config/config-cache.ts';
 import type { BrokerConfig } from './core/config/config-tables.ts';
 import type { ListenerAddress } from './core/config/listener-config.ts';
 import { configResourceType } from './core/metadata/configs.ts';
 import type { MetadataDelta } from './core/metadata/delta.ts';
-import type { ClusterLink } from './host/cluster-link.ts';
-import type { MetadataView } from './host/metadata/metadata-view.ts';
-import type { QuorumMetadata } from './host/quorum/quorum-metadata.ts';
-import type { Storage } from './host/storage.ts';
-import { type AdminPart, adminPart } from './parts/admin.ts';
-import { backgroundPart } from './parts/background.ts';
-import { type ChangesPart, changesPart } from './parts/changes.ts';
-import { type BrokerContext, type BrokerOptions, openContext } from './parts/context.ts';
-import { clientsPart } from './parts/client-list.ts';
-import { type DataPart, dataPart } from './parts/data.ts';
-import { type EndpointPart, endpointPart } from './parts/endpoint.ts';
+import { type BackupsCode, loadBackupsCode, backupsPart } from './features/backups/part.ts';
+import { restoreTopicRoute } from './features/backups/routes/restore-topic.ts';
+import { takeRestorePointRoute } from './features/backups/routes/take-restore-point.ts';
+import { startRestore } from './features/backups/start-restore.ts';
+import { loadElectionStep, bucketPart } from './features/bucket/part.ts';
 import { foldsPart } from './features/folds/part.ts';
-import { type GroupsPart, groupsPart } from './parts/groups.ts';
+import { foldPartitionsRoute } from './features/folds/routes/fold-partitions.ts';
 import { mirrorPart, mirrorCommandRoutes, type MirrorPart, loadTopicClaim } from './features/mirror/part.ts';
-import type { Part } from './parts/part.ts';
-import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
-import { producePart, producePath } from './parts/produce.ts';
+import { groupsAheadPart } from './features/protection/groups-ahead-part.ts';
 import { type ProtectionPart, protectionPart } from './features/protection/part.ts';
 import {
   loadRegistryCode,
@@ -42,27 +35,35 @@ import {
   type RegistryPart,
   registryPart,
 } from './features/registry/part.ts';
-import { type TieringCode, loadTieringCode, tieringPart } from './features/tiering/part.ts';
-import { type ShareStatePart, shareStatePart } from './features/share-groups/parts/state.ts';
-import { type TelemetryPart, telemetryPart } from './features/telemetry/part.ts';
-import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
-import { keptPart } from './parts/kept.ts';
-import { undeletePart } from './parts/undelete.ts';
-import { type ValidationPart, validationPart, loadSchemaUse } from './features/validation/part.ts';
-import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
-import { foldPartitionsRoute } from './features/folds/routes/fold-partitions.ts';
-import { restoreTopicRoute } from './features/backups/routes/restore-topic.ts';
-import { takeRestorePointRoute } from './features/backups/routes/take-restore-point.ts';
 import { reserveSchemaIdsRoute } from './features/registry/routes/reserve-schema-ids.ts';
 import { type ShareGroupsPart, shareGroupsPart } from './features/share-groups/part.ts';
-import { groupsAheadPart } from './features/protection/groups-ahead-part.ts';
+import { type ShareStatePart, shareStatePart } from './features/share-groups/parts/state.ts';
+import { type TelemetryPart, telemetryPart } from './features/telemetry/part.ts';
 import { compactionWarningPart } from './features/tiering/compaction-warning.ts';
-import type { BucketStatus } from '../common/admin-api/bucket-status.ts';
-import { type BackupsCode, loadBackupsCode, backupsPart } from './features/backups/part.ts';
-import { startRestore } from './features/backups/start-restore.ts';
-import { loadElectionStep, bucketPart } from './features/bucket/part.ts';
+import { type TieringCode, loadTieringCode, tieringPart } from './features/tiering/part.ts';
 import type { TieredStorage } from './features/tiering/tiered-storage.ts';
+import { type ValidationPart, validationPart, loadSchemaUse } from './features/validation/part.ts';
+import type { ClusterLink } from './host/cluster-link.ts';
+import type { MetadataView } from './host/metadata/metadata-view.ts';
+import type { QuorumMetadata } from './host/quorum/quorum-metadata.ts';
+import type { Storage } from './host/storage.ts';
+import { type AdminPart, adminPart } from './parts/admin.ts';
+import { backgroundPart } from './parts/background.ts';
+import { type ChangesPart, changesPart } from './parts/changes.ts';
+import { clientsPart } from './parts/client-list.ts';
+import { type BrokerContext, type BrokerOptions, openContext } from './parts/context.ts';
+import { type DataPart, dataPart } from './parts/data.ts';
+import { type EndpointPart, endpointPart } from './parts/endpoint.ts';
+import { type GroupsPart, groupsPart } from './parts/groups.ts';
+import { keptPart } from './parts/kept.ts';
+import type { Part } from './parts/part.ts';
+import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
+import { producePart, producePath } from './parts/produce.ts';
+import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
+import { undeletePart } from './parts/undelete.ts';
+import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
 
+/** A controller serves these routes before its node has parts. Until then, `mirror` returns undefined. */
 const featureCommands = (mirror: () => MirrorPart | undefined): FeatureCommandRoutes => ({
   fromClients: (dependencies) => [
     foldPartitionsRoute(dependencies),
@@ -79,6 +80,12 @@ interface FeatureCode {
   readonly tiering: TieringCode | undefined;
   readonly backups: BackupsCode | undefined;
 }
+
+const loadFeatureCode = async (options: BrokerOptions): Promise<FeatureCode> => ({
+  registry: await loadRegistryCode(options.loaded, { loadSchemaUse, loadTopicClaim }),
+  tiering: await loadTieringCode(options),
+  backups: await loadBackupsCode(options),
+});
 
 export class Broker {
   readonly #context: BrokerContext;
@@ -202,11 +209,7 @@ export class Broker {
    * before it joins the cluster, because it may lead partitions before this resolves.
    */
   static async start(options: BrokerOptions, onOpened?: (broker: Broker) => void): Promise<Broker> {
-    const code = {
-      registry: await loadRegistryCode(options.loaded, { loadSchemaUse, loadTopicClaim }),
-      tiering: await loadTieringCode(options),
-      backups: await loadBackupsCode(options),
-    };
+    const code = await loadFeatureCode(options);
     const steps = { restore: startRestore, onElected: await loadElectionStep(options) };
     let broker: Broker | undefined = undefined;
     const commands = featureCommands(() => broker && broker.#mirror);

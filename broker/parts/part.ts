@@ -20,7 +20,7 @@ export interface Part {
   readonly routes?: readonly AnyRoute[];
   /**
    * Gets the route of each request that the active controller executes. Returns it, or a route that first runs a check on the broker
-   * that has received the request.
+   * that has received the request. The part must come before `admin` in the list.
    */
   readonly beforeCommand?: (command: AnyRoute) => AnyRoute;
   /** For keys of this type, FindCoordinator creates the topic and names the leader of the key's partition. */

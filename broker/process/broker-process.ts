@@ -93,8 +93,8 @@ export class BrokerProcess {
     const registry = this.#registry && { host: loaded.registry!.host, port: this.#registry.port };
     const ports = portsFor(logger);
     if (loaded.config.caudalRemoteUrl !== '') this.#bucket = openBucket(bucketSettingsOf(loaded.config));
-    const source = cloneOriginSettingsOf(loaded.config);
-    this.#cloneOrigin = source && openBucket(source);
+    const origin = cloneOriginSettingsOf(loaded.config);
+    this.#cloneOrigin = origin && openBucket(origin);
     const traffic = new TrafficMetrics(this.#metrics);
     const broker = await Broker.start({
       ports: {

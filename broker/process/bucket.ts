@@ -13,7 +13,7 @@ export const bucketSettingsOf = (config: BrokerConfig): BucketSettings => ({
   addressingStyle: config.caudalRemoteAddressingStyle,
 });
 
-/** Returns undefined if the settings name no source of a clone. Throws ConfigError. */
+/** Returns undefined if the settings name no origin of a clone. Throws ConfigError. */
 export function cloneOriginSettingsOf(config: BrokerConfig): BucketSettings | undefined {
   if (config.caudalRemoteCloneUrl === '') return undefined;
   const own = bucketSettingsOf(config);
