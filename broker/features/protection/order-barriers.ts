@@ -1,6 +1,5 @@
 // Starts and ends the order barriers of this broker, as the configurations of the topics say.
 
-import { assert } from '../../../common/base/assert.ts';
 import { type BarrierState, barrierStateOf } from '../../../common/base/order-barrier.ts';
 import type { HostedTopic } from '../../host/replication/replica-manager.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
@@ -42,17 +41,13 @@ export class OrderBarriers {
     const isSame = this.#running.get(topic)?.barrier.sinceMs === barrier?.sinceMs;
     if (isSame && (barrier === undefined || barrier.state === 'holding')) return;
     this.#end(topic);
-    if (barrier?.state === 'holding') this.#start(topic, barrier, isNew);
+    if (barrier?.state === 'holding')
+      this.#running.set(topic, new TopicBarrier(this.#dependencies, topic, barrier, isNew));
     else if (isSame && barrier?.state === 'given-up')
       this.#dependencies.logger.warn('the order barrier was given up: records of a key may be reordered', {
         topic: topic.name,
         reason: barrier.reason,
       });
-  }
-
-  #start(topic: HostedTopic, barrier: BarrierState, isNew: boolean): void {
-    assert(!this.#running.has(topic), 'a topic has one barrier at a time');
-    this.#running.set(topic, new TopicBarrier(this.#dependencies, topic, barrier, isNew));
   }
 
   #end(topic: HostedTopic): void {

@@ -1,6 +1,6 @@
-// FoldPartitions (key 1020), version 0. Reduces the partitions of a topic to a divisor. During a fold, the old number of partitions undoes
-// it. CreatePartitions never reduces partitions: programs send it with an old count and rely on its error. The fold of a topic that Kafka
-// Streams uses needs `approvedGroups`. Otherwise the error is POLICY_VIOLATION.
+// FoldPartitions (key 1020), version 0. Reduces the partitions of a topic to a divisor. During a fold, the old number of partitions undoes it.
+// CreatePartitions never reduces partitions: programs send it with an old count and rely on its error.
+// The fold of a topic that Kafka Streams uses needs `approvedGroups`. Otherwise the error is POLICY_VIOLATION.
 
 import { approvalProblem } from '../fold-approval.ts';
 import type { GroupProtection } from '../../protection/group-protection.ts';

@@ -73,7 +73,7 @@ async function alter(
     partitions: Array.from(ofTopic, ([partition, startOffset]) => ({ partition, startOffset })),
   }));
   const outcome = await stateWorker.reset(groupId, wanted);
-  assert(outcome.kind !== 'repeated', 'a reset without an id counts as repeated');
+  assert(outcome.kind !== 'repeated', 'only a reset with an id can be repeated');
   if (outcome.kind === 'refused')
     return response({ errorCode: outcome.refusal.errorCode, errorMessage: outcome.refusal.message ?? null });
   const found = new Map<string, StateResult>();
