@@ -146,7 +146,7 @@ export interface StorageLimits {
    */
   readonly timeLookUpsMax: number;
   /**
-   * Size up to which compaction and the key copy of a fold decompress a stored batch, unless `max.decompressed.message.bytes` is higher.
+   * Size up to which compaction and the key merge of a fold decompress a stored batch, unless `max.decompressed.message.bytes` is higher.
    * Each opens one batch at a time.
    */
   readonly storedPayloadBytesMax: number;

@@ -94,7 +94,7 @@ mirrorStory(
 );
 
 mirrorStory(
-  'the key copy of a fold waits while a failback holds the topic, and goes on if it is given up',
+  'the key merge of a fold waits while a failback holds the topic, and goes on if it is given up',
   async (clusters) => {
     const { source: a, target: b, world } = clusters;
     await beginStandby(clusters, compacted);

@@ -334,7 +334,7 @@ mirrorStory(
   { target: { brokers: 3, settings: ['default.replication.factor=3'] } },
 );
 
-mirrorStory('a promotion waits for the key copy of the source', async (clusters) => {
+mirrorStory('a promotion waits for the key merge of the source', async (clusters) => {
   const { source, target } = clusters;
   const link = starveTarget(clusters);
   await beginStandby(clusters, compacted);
