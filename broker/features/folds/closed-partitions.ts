@@ -82,11 +82,14 @@ export class ClosedPartitions {
     return fold.phase !== 'fold' || this.#settledIn.get(leader) === fold.id;
   }
 
-  /** Returns why a closed partition never takes this batch. A mirror looks for its forwarded write in the partition that it has named. */
+  /**
+   * Returns why a closed partition never takes this batch. That concerns only the writes that a mirror of this cluster forwards to it.
+   * The mirror looks for such a write in the partition that it has named, and would not find it in the target.
+   */
   refusalOf({ topic, leader }: FoldingLeader, batch: Uint8Array): string | undefined {
     // Only the target validates the batch, so it may be too short for a header.
-    const isForwarded = batch.length >= batchHeaderBytes && isForwardedBatch(batch, 0);
-    if (!isForwarded || !isClosed(topic.image, leader.partition)) return undefined;
+    const isFromMirror = batch.length >= batchHeaderBytes && isForwardedBatch(batch, 0);
+    if (!isFromMirror || !isClosed(topic.image, leader.partition)) return undefined;
     return 'a fold has closed this partition, so it takes no forwarded writes. Write to the source cluster directly, or promote the topic';
   }
 
@@ -113,6 +116,7 @@ export class ClosedPartitions {
   }
 
   untilReady(partitions: readonly WrittenPartition[], connection: object): Promise<void> {
+    // Unlike `some`, `filter` asks each partition, so all handovers begin at once.
     return waitBriefly(
       this.#context,
       () => partitions.filter((one) => this.mustWait(one, connection)).length === 0,
@@ -144,6 +148,7 @@ export class ClosedPartitions {
       'a closed partition forwards nothing before its content is final',
     );
     this.#onWriter(topic, write.writer);
+    // `inherits` ends after the grace period. The target may then have expired a producer, and would take this old state as current.
     const state = fold.inherits ? leader.producer(producerIdOf(batch)) : undefined;
     const hasPredecessor = write.isBehindRefused || this.#forwarded.hasPending(connection, topic.id, closed);
     const request = {
@@ -153,6 +158,7 @@ export class ClosedPartitions {
       target: closed % fold.to,
       produceVersion,
       transactionalId,
+      // This broker needs the result, even if the client wants no response.
       acks: write.acks === 0 ? 1 : write.acks,
       timeoutMs: Math.min(Math.max(0, write.timeoutMs), targetTimeoutMsMax),
       hasPredecessor,

@@ -32,6 +32,12 @@ interface Due {
   readonly expiries: readonly Expiry[];
 }
 
+/** A log whose objects in the bucket count as its oldest segments. */
+interface WholeLog extends RetentionFacts {
+  /** This many of the oldest segments go whatever their age: tiering was turned off with deletion, or their objects are gone. */
+  readonly abandonedCount: number;
+}
+
 export class RetentionDecisions {
   readonly #dependencies: ReaderDependencies;
   #warnings: ReadonlyMap<string, HoldWarning> = new Map();
@@ -83,20 +89,18 @@ export class RetentionDecisions {
     };
   }
 
-  /** Objects count as the oldest segments. The first `abandoned` go in any case. Undefined while the objects are unknown. */
-  #withObjects(
-    { stored: { log }, leader }: Replica,
-    local: RetentionFacts,
-  ): (RetentionFacts & { abandoned: number }) | undefined {
-    if (!log.hasRemoteRecords) return { ...local, abandoned: 0 };
+  /** Undefined while the objects are unknown. */
+  #withObjects({ stored: { log }, leader }: Replica, local: RetentionFacts): WholeLog | undefined {
+    if (!log.hasRemoteRecords) return { ...local, abandonedCount: 0 };
     const remote = leader && this.#dependencies.replicas.tiering?.retentionOf(leader, local);
     if (remote === undefined) return undefined;
     const onDisk = local.sealed.filter(({ nextBaseOffset }) => nextBaseOffset > log.localStartOffset);
-    const abandoned = remote.segments.filter(
+    const abandonedCount = remote.segments.filter(
       ({ nextBaseOffset }) => nextBaseOffset <= remote.abandonedBelow,
     ).length;
+    // Records that are only in the bucket are committed, even if the high watermark of this leader is still below them.
     const highWatermark = Math.max(local.highWatermark, log.localStartOffset);
-    return { ...local, highWatermark, sealed: [...remote.segments, ...onDisk], abandoned };
+    return { ...local, highWatermark, sealed: [...remote.segments, ...onDisk], abandonedCount };
   }
 
   async #expiriesOf(
@@ -108,30 +112,37 @@ export class RetentionDecisions {
     const { clock, metadata, readPath } = this.#dependencies;
     if (isOwnedByRegistry(metadata.image(), topic.name)) return [];
     const { stored, highWatermark, partition } = replica;
-    const heldOnDisk = stored.log.hasRemoteRecords ? undefined : await holds.heldFrom(topic, partition);
+    // A hold depends on whether the deletion frees the disk. Without objects it always does. With objects, `due` must be known first.
+    const heldFromIfAllLocal = stored.log.hasRemoteRecords
+      ? undefined
+      : await holds.heldFrom(topic, partition);
     const local = await housekeeping.retentionFacts(stored, highWatermark);
     const facts = local && this.#withObjects(replica, local);
     if (facts === undefined) return [];
     const now = clock.wall();
     const expired = (config: RetentionFacts['config']): number =>
-      Math.max(facts.abandoned, expiredSegments({ ...facts, config }, now));
+      Math.max(facts.abandonedCount, expiredSegments({ ...facts, config }, now));
     // This many segments have passed the limits of a hold too, so they go even if a named group has not read them.
-    const beyondLimit = expired({ ...facts.config, ...holdLimits(topic.config) });
+    const beyondHoldCount = expired({ ...facts.config, ...holdLimits(topic.config) });
     const expiries: Expiry[] = [];
-    const dueCount = isWritable(topic.image, partition) ? expired(facts.config) : facts.abandoned;
+    const dueCount = isWritable(topic.image, partition) ? expired(facts.config) : facts.abandonedCount;
     const due = facts.sealed.slice(0, dueCount);
     const freesDisk = (due.at(-1)?.nextBaseOffset ?? 0) > stored.log.localStartOffset;
-    const heldFrom = heldOnDisk ?? (await holds.heldFrom(topic, partition, freesDisk));
+    const heldFrom = heldFromIfAllLocal ?? (await holds.heldFrom(topic, partition, freesDisk));
     for (const [index, segment] of due.entries()) {
       const { nextBaseOffset: endOffset, firstTimestamp = -1, maxTimestamp = -1 } = segment;
       const startOffset = Math.max(segment.baseOffset, facts.logStartOffset);
       if (startOffset >= endOffset) continue;
+      // The end without the transaction markers that follow the last record. A group need not read those.
       const dataEndOffset =
         segment.dataEndOffset === undefined
           ? await readDataEnd(readPath, stored.log, Math.max(startOffset, endOffset - markersMax), endOffset)
           : Math.max(startOffset, segment.dataEndOffset);
-      if (index >= beyondLimit && heldFrom < dataEndOffset) break;
-      assert(index < facts.abandoned || endOffset <= facts.highWatermark, 'only committed records expire');
+      if (index >= beyondHoldCount && heldFrom < dataEndOffset) break;
+      assert(
+        index < facts.abandonedCount || endOffset <= facts.highWatermark,
+        'only committed records expire',
+      );
       const lastTimestamp = Math.ceil(maxTimestamp);
       expiries.push({
         topicId: topic.id,
@@ -144,7 +155,7 @@ export class RetentionDecisions {
       });
     }
     assert(
-      expiries.slice(beyondLimit).every(({ dataEndOffset }) => dataEndOffset <= heldFrom),
+      expiries.slice(beyondHoldCount).every(({ dataEndOffset }) => dataEndOffset <= heldFrom),
       'within the limits of a hold, no unread record expires',
     );
     return expiries;

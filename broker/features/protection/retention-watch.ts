@@ -1,5 +1,8 @@
 // Watches how near the groups of this coordinator are to the end of retention. It samples their backlogs at the leaders: in each pass of
 // retention, and while somebody reads the results.
+//
+// The *backlog* of a group in a partition is what it has not read. A series of samples gives the forecast (`rules/expiry-forecast.ts`).
+// The result also has the records that the group has lost already, which its coordinator stores.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { lossMarkOf } from '../../core/group/offsets/loss-mark.ts';
@@ -49,6 +52,7 @@ function nextTrend(
   forecast: ExpiryForecast = new ExpiryForecast(),
 ): Trend {
   forecast.add(sample, config);
+  // With a hold, a record expires only when it has passed both limits.
   const limits = config.caudalRetentionKeepFor.includes(groupId) ? [config, holdLimits(config)] : [config];
   const leftMs = Math.max(...limits.map((each) => forecast.msUntilExpiry(each, hasMembers)));
   return { forecast, expiresAtMs: config.cleanupPolicy.includes('delete') ? sample.atMs + leftMs : Infinity };
@@ -74,14 +78,15 @@ export class RetentionWatch {
     }
     const expiresAtMs = group.trends.get(keyOf(topic, partition))?.expiresAtMs;
     const machine = groups.machineOf(groupId);
-    const mark =
+    // A share group has its losses in its own state. A consumer group stores them among its committed offsets.
+    const lost =
       machine?.shareGroup(groupId)?.topics.losses.get(topic.id)?.get(partition) ??
       (machine && lossMarkOf(machine.committed(groupId), { name: topic.name, topicId: topic.id }, partition));
     return {
       expiresInSeconds:
         expiresAtMs === undefined ? undefined : Math.floor(Math.max(0, expiresAtMs - now) / 1000),
-      lostRecords: mark?.records ?? 0,
-      losses: joinedLosses(mark?.losses ?? []),
+      lostRecords: lost?.records ?? 0,
+      losses: joinedLosses(lost?.losses ?? []),
     };
   }
 
@@ -165,6 +170,7 @@ export class RetentionWatch {
     into: ReadonlyMap<string, Map<string, Trend>>,
   ): Promise<void> {
     const { calls, clock, groups } = this.#dependencies;
+    // A broker of Apache Kafka or of an older release does not know DescribeBacklogs. Its partitions get no forecast.
     if (calls.lacksOwnApis(leader)) return;
     const positions = asked.map(({ topic, partition, offset }) => ({ topicId: topic.id, partition, offset }));
     const response = await calls.ask(leader, describeBacklogsApi, { positions }, (request) =>

@@ -138,9 +138,9 @@ export async function writePlan(run: RestoreRun, draft: PlanDraft): Promise<Rest
     return undefined;
   }
   run.step = () => 'noting the records that the restore leaves out';
-  const notes = await run.whileAlive(clusterId, writer.heartbeatMs, async () => {
+  const unusedEpochRecords = await run.whileAlive(clusterId, writer.heartbeatMs, async () => {
     const oldPoints = (await readPoints(store, chosen.points)).map((one) => one.point);
     return await writeRestoreInvalidations(run, { ...draft, oldPoints });
   });
-  return { ...draft, listed, notes };
+  return { ...draft, listed, unusedEpochRecords };
 }

@@ -8,6 +8,13 @@
 //   RecordIntake          Handles the offsets without records.
 //   CopyWriter            Appends.
 //
+// The states of a copy:
+//
+//   detached    It has no link: at first, and after `retry` or `suspect`.
+//   unchecked   It fetches, but appends nothing. The source must first prove that it still has the copied records.
+//   checked     It appends, and follows the source's log start. A new link, a rejected write or a doubt makes it unchecked again.
+//   failed      `problems.failure` is set. It gets no link any more.
+//
 // The partition can get another link during each `await`. The result of work for an old link is then dropped.
 
 import { CorruptBatchError, PartitionError } from '../../../../client/errors.ts';
@@ -94,8 +101,11 @@ export class PartitionCopy {
   readonly leader: PartitionLeader;
   readonly writer: CopyWriter;
   readonly intake: RecordIntake;
+  /** The leader epochs of the source partition. */
   readonly history: SourceHistory;
+  /** The transactions whose marker the source has lost. */
   readonly unmarked: UnmarkedTransactions;
+  /** Makes the copy wait until the metadata has the source's folds and order barriers. */
   readonly layout: LayoutWatch;
   readonly progress: CopyProgress = new CopyProgress();
   readonly problems: CopyProblems = new CopyProblems();
@@ -273,7 +283,7 @@ export class PartitionCopy {
       const hasRecords = recordBytesLength(records) > 0;
       if (hasRecords || highWatermark > this.writer.end || answer.fetchOffset < highWatermark)
         return this.#handle(link, answer).catch((error: unknown) => this.#onError(error, link));
-      if (this.#onAgreed(link)) this.#onHandled(link, answer);
+      if (this.#tryFinishCheck(link)) this.#onHandled(link, answer);
     }
     return undefined;
   }
@@ -298,18 +308,25 @@ export class PartitionCopy {
       this.pause(
         `The source partition is committed only up to offset ${partition.highWatermark}, but ${end} offsets are copied.`,
       );
-    else if (verdict !== 'source-caught-up' && this.sourceStart <= end) this.intake.lost.begin();
+    else if (verdict !== 'source-caught-up' && this.sourceStart <= end) {
+      // The copy has reached the source's start. From now on, offsets that the source deletes before they are copied count as lost.
+      this.intake.lost.begin();
+    }
     return verdict === 'usable';
   }
 
-  /** The source partition has the copied records that it has not deleted. Returns false if more must be checked first. */
-  #onAgreed(link: CopyLink): boolean {
+  /**
+   * Call it when the source partition has the copied records that it has not deleted. Returns false if one of two doubts must be examined
+   * first: a restore may have moved its start, or its new leader may have lost *replacements*. These are records, not copied yet, for
+   * which compaction has removed older ones there.
+   */
+  #tryFinishCheck(link: CopyLink): boolean {
     if (this.#mayHaveLostStart(link) || awaitsReplacements(this, link)) this.#examine(link);
     else this.#onChecked(link);
     return this.#position.isChecked;
   }
 
-  /** True if a restore of the source, and no deletion, may have moved its start beyond copied records. */
+  /** True if a restore of the source, and no deletion, may have moved its start beyond copied records. A restore makes its epoch jump. */
   #mayHaveLostStart({ place }: CopyLink): boolean {
     const hasMoved =
       this.intake.lastBatch !== undefined && this.sourceStart > this.leader.stored.log.logStartOffset;
@@ -346,7 +363,7 @@ export class PartitionCopy {
     progress.onCopied(writer.end, this.leader.highWatermark);
     if (!this.#position.isChecked || this.#runsAside) return;
     if (writer.end === progress.sourceEnd) problems.onProgress();
-    else if (!this.#emptyAnswers.isInRun) problems.onAnswer();
+    else if (!this.#emptyAnswers.wasLastEmpty) problems.onAnswer();
     if (writer.end === partition.highWatermark) this.#newBatches.onCaughtUp(link, partition.lastStableOffset);
   }
 
@@ -367,7 +384,7 @@ export class PartitionCopy {
       settings: () => link.questions.settings(link.place),
     };
     // Nothing that the source partition has is copied yet, so nothing can be compared.
-    if (answer.fetchOffset >= this.writer.end && !this.#onAgreed(link)) return;
+    if (answer.fetchOffset >= this.writer.end && !this.#tryFinishCheck(link)) return;
     if (await this.#handleBatches(link, bytes, answer, origin)) this.#emptyAnswers.endRun();
     else await this.#onNoRecords(link, answer, origin);
     if (isValid()) this.#onHandled(link, answer);
@@ -426,10 +443,10 @@ export class PartitionCopy {
       case 'new-leader':
         return false;
       case 'checked-already':
-        return this.#onAgreed(link);
+        return this.#tryFinishCheck(link);
       case 'equals-last':
         history.onBatch(epoch, first.baseOffset);
-        return this.#onAgreed(link);
+        return this.#tryFinishCheck(link);
       case 'needs-comparison':
         this.#examine(link, { kind: 'batch', epoch, baseOffset: first.baseOffset });
         return false;
@@ -445,6 +462,7 @@ export class PartitionCopy {
     const { caudalOrdering, cleanupPolicy } = this.topic.config;
     const problem = this.#emptyAnswers.onEmpty(answer, caudalOrdering === 'strict');
     if (problem !== undefined) this.problems.note(problem, answeredAt);
+    // Only compaction leaves an *empty end*: offsets without records up to the high watermark. The copy skips it after repeated evidence.
     if (!cleanupPolicy.includes('compact')) return;
     const step = this.#emptyAnswers.nextStep(answer, this.intake.lastBatch?.time ?? -1, this.#examinedAt);
     if (step.kind === 'wait') return;

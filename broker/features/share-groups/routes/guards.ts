@@ -1,4 +1,10 @@
-// Guards of the APIs of share groups.
+// Guards of the APIs of share groups. Each checks the group first, and then its topics. The parts are from `broker/server/access/guard.ts`:
+//
+//   whole, onGroup   Refuse the whole request.
+//   each             Refuses single items. It takes the names of their list in the request and in the response.
+//   after, audited   Edit the response of the handler. `call.pass` runs that handler, and `call.onChanged` writes to the audit log.
+//
+// `call.check` and `call.allows` test the same right. Only `check` writes a denial to the audit log, so filters use `allows`.
 
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';

@@ -1,4 +1,8 @@
-// Builds the first metadata of a restored cluster: that of its plan, with the replicas on the new brokers, and with notes about the restore.
+// Builds the first metadata of a restored cluster: that of its plan, with the replicas on the new brokers, and the state of the restore.
+// The *founder* does that: the node that begins the new cluster as its only voter.
+//
+// Two restore points take part. The *origin* is the one that the user has chosen. The *plan* is made from it, as the first point of the new
+// cluster (`plan-draft.ts`). The stored state calls the origin `source`.
 
 import type { BrokerId } from '../../../../../common/base/brand.ts';
 import type { UserScramCredentialRecord } from '../../../../../common/protocol/generated/record/user-scram-credential-record.ts';
@@ -17,7 +21,7 @@ export interface FoundingSettings {
   readonly configs: ConfigCache;
   /** The brokers on which the replicas are placed. */
   readonly brokers: readonly number[];
-  /** Those of the brokers that have answered. `caudal restore run` knows none. */
+  /** The racks and machines of the brokers that have answered. `caudal restore run` knows none. */
   readonly locations?: ReadonlyMap<number, BrokerLocation>;
   /**
    * The users of `--add-scram`. They replace restored users of the same name, because the new nodes may log in with
@@ -36,27 +40,28 @@ export interface PreparedFounding {
 
 /** The records that tell the new cluster its place among the restore points. */
 function stateRecordsOf({ plan, kind }: PreparedFounding, { configs }: FoundingSettings): MetadataRecord[] {
-  const { listed, writer, chosen, point, originWriter } = plan;
-  const { key, number, timeMs, failedPartitions } = listed;
-  const shared = restoreStateRecords({
-    owner: writer.owner,
-    ownerSinceMs: writer.sinceMs,
+  const { writer: newOwner, chosen: origin, originWriter } = plan;
+  const { key, number, timeMs, failedPartitions } = plan.listed;
+  const aboutRestore = restoreStateRecords({
+    owner: newOwner.owner,
+    ownerSinceMs: newOwner.sinceMs,
     plan: key,
-    sourceNumber: chosen.point.number,
-    sourceTimeMs: chosen.point.timeMs,
-    sourceFailedPartitions: chosen.point.failedPartitions,
+    sourceNumber: origin.point.number,
+    sourceTimeMs: origin.point.timeMs,
+    sourceFailedPartitions: origin.point.failedPartitions,
     sourceWriter: originWriter,
-    ...(kind !== 'takeover' && { cloneOf: chosen.clusterId }),
+    ...(kind !== 'takeover' && { cloneOf: origin.clusterId }),
   });
-  if (kind === 'clone-without-bucket') return [...shared, levelRecord(remoteVersion, 0)];
+  if (kind === 'clone-without-bucket') return [...aboutRestore, levelRecord(remoteVersion, 0)];
   return [
-    ...shared,
+    ...aboutRestore,
     // This feature level keeps out brokers of older releases, which cannot download their replicas.
     levelRecord(remoteVersion, 1),
     // The plan is the newest restore point of the new cluster. So it is also the last one that has `begun`.
     ...restoreStateRecords({ begun: number, number, timeMs, failedPartitions }),
-    ...(kind === 'takeover' ? inheritanceRecords(imageOf(point.metadata), configs, writer) : []),
-    ...(plan.notes ?? []),
+    // The old cluster may still run and read its objects. These records keep them for the retention that it had.
+    ...(kind === 'takeover' ? inheritanceRecords(imageOf(plan.point.metadata), configs, newOwner) : []),
+    ...(plan.unusedEpochRecords ?? []),
   ];
 }
 

@@ -56,9 +56,10 @@ export interface PlanDraft extends RestoreFindings {
 }
 
 export interface RestorePlan extends PlanDraft {
+  /** The key, number and time of the plan itself. */
   readonly listed: ListedPoint;
-  /** Metadata that the new cluster needs, but that no point saves. */
-  readonly notes?: readonly MetadataRecord[];
+  /** They make a partition that the restore has lost begin above its old epochs, if it is added again. No point saves them. */
+  readonly unusedEpochRecords?: readonly MetadataRecord[];
 }
 
 export interface MissingRecords {

@@ -64,7 +64,8 @@ export class EmptyAnswers {
   #runBeganAt: number | undefined;
   #emptyEnd: EmptyEnd | undefined;
 
-  get isInRun(): boolean {
+  /** True from an empty answer until `endRun`. */
+  get wasLastEmpty(): boolean {
     return this.#runBeganAt !== undefined;
   }
 

@@ -1,5 +1,5 @@
 // Plans how a mirrored topic follows the fold of its source. No fold runs here during the copy: the state of the topic only notes it, and
-// the end of the copy starts it (`controller/mirror/sync/followed-layout.ts`).
+// the end of the copy starts it (`../controller/sync/followed-layout.ts`).
 //
 //   The source                       The mirrored topic
 //   drains its closed partitions     Copies them like the others. Those of a compacted topic keep their start.

@@ -1,5 +1,13 @@
 // The records with which a mirrored topic follows the folds and order barriers of its source, and with which a followed fold begins to run
 // here when the copy ends. `broker/features/mirror/rules/sync/layout-plan.ts` has the rules.
+//
+// A topic has two places for a fold. `common/protocol/fold.ts` explains the phases.
+//
+//   followed   `topic.mirror.fold` only notes a fold of the source. Nothing runs here.
+//   own        `topic.fold` is run by this cluster. During the copy it is `done`, and only keeps the history of the partitions.
+//
+// For example, the source folds from 6 to 2 partitions, and fails while it drains. The failover makes the followed fold an own one, so
+// this cluster sends the writes for the partitions 2 to 5 to their targets. A failback does the reverse.
 
 import { leaderEpoch, type WallMs } from '../../../../../../common/base/brand.ts';
 import { barrierStateOf } from '../../../../../../common/base/order-barrier.ts';
@@ -20,7 +28,7 @@ import type { ControllerView } from '../../../../../core/controller/controller-v
 import { barrierRecord } from '../../../../protection/rules/order-barrier-start.ts';
 import { acceptSettings } from './mirrored-settings.ts';
 
-function withFold({ fold: _former, ...state }: TopicMirror, fold: TopicMirror['fold']): TopicMirror {
+function withFollowedFold({ fold: _former, ...state }: TopicMirror, fold: TopicMirror['fold']): TopicMirror {
   return fold === undefined ? state : { ...state, fold };
 }
 
@@ -42,7 +50,7 @@ export function withLayout(topic: TopicOfMirror, change: LayoutChange): TopicOfM
   });
   const lostOffsets = before.slice(count).reduce((sum, one) => sum + one.lostOffsets, layout.lostOffsets);
   const mirror = {
-    ...withFold(topic.mirror, followed),
+    ...withFollowedFold(topic.mirror, followed),
     layout: { ...layout, lostOffsets },
     partitions: states,
   };
@@ -83,8 +91,11 @@ export function needsBarrier(before: TopicOfMirror, after: TopicOfMirror, { barr
   if (barrier === undefined) return false;
   const isNew = barrier.sinceMs > before.mirror.layout.barrierMs;
   const isHolding = barrier.state === 'holding';
-  const arrives = openCount(after) === barrier.to && openCount(before) !== barrier.to;
-  return (isNew && isHolding) || (arrives && (isHolding || (isNew && before.partitions.length > 0)));
+  const reachesNewCount = openCount(after) === barrier.to && openCount(before) !== barrier.to;
+  if (isHolding) return isNew || reachesNewCount;
+  // A topic that is only now created here has no consumers that could lag.
+  const existedBefore = before.partitions.length > 0;
+  return isNew && reachesNewCount && existedBefore;
 }
 
 /** The timeout of the barrier counts from now. */
@@ -111,24 +122,29 @@ export function barrierRecords(
 export function withOwnFold(topic: TopicOfMirror, now: WallMs): TopicOfMirror {
   const { fold: followed, partitions, layout } = topic.mirror;
   const last = followed ?? topic.fold;
-  if (last === undefined || partitions.every(({ resetOffset }) => resetOffset < 0)) return topic;
-  // A growth of this cluster does not store the first epoch of a partition that returns.
+  // `resetOffset` is that of the reset marker, or -1 while the partition has none.
+  const takesWrites = partitions.some(({ resetOffset }) => resetOffset >= 0);
+  if (last === undefined || !takesWrites) return topic;
+  // If this cluster later adds a removed partition again, it stores no first epoch for it. So the history gets these epochs now.
   const history = last.history.map((one, index) => ({
     ...one,
     firstLeaderEpoch: firstLeaderEpochOf(topic, index),
   }));
   const fold = { ...last, history };
   if (!isForwarding(fold)) return { ...topic, fold };
-  // A copy that has ended below its cut gets newer records from there on.
-  const cuts = fold.cuts.map((cut, index) => {
+  // A copy that has ended below its join offset gets newer records from there on.
+  const joinOffsets = fold.cuts.map((joinOffset, index) => {
     const { resetOffset } = partitions[index]!;
-    return resetOffset < 0 ? cut : Math.min(cut, resetOffset);
+    return resetOffset < 0 ? joinOffset : Math.min(joinOffset, resetOffset);
   });
-  const changed = { ...fold, cuts, revision: fold.revision + 1 };
+  const changed = { ...fold, cuts: joinOffsets, revision: fold.revision + 1 };
+  // The fold became an own one with an earlier partition.
   if (followed === undefined) return { ...topic, fold: changed };
   // The closed partitions have other ends here than in the source cluster, and the phase `fold` finds them.
+  // With `inherits`, they hand over their producer state. In the phase `gone`, they are empty already.
   const own: Partial<Fold> = followed.phase === 'gone' ? {} : { phase: 'fold', ends: [], inherits: true };
-  const mirror = { ...withFold(topic.mirror, undefined), layout: { ...layout, endedFrom: -1 } };
+  // `endedFrom` was the first partition that the source had emptied, and that was no longer copied.
+  const mirror = { ...withFollowedFold(topic.mirror, undefined), layout: { ...layout, endedFrom: -1 } };
   return { ...topic, fold: { ...changed, ...own, wantsUndo: false, sinceMs: Math.floor(now) }, mirror };
 }
 
@@ -137,6 +153,6 @@ export function withoutOwnFold(topic: TopicOfMirror): TopicOfMirror {
   const { fold } = topic;
   if (fold === undefined || fold.phase === 'done') return topic;
   const own = { ...fold, revision: fold.revision + 1 };
-  const mirror = withFold(topic.mirror, isForwarding(fold) ? own : undefined);
+  const mirror = withFollowedFold(topic.mirror, isForwarding(fold) ? own : undefined);
   return { ...topic, fold: { ...own, phase: 'done', writers: [] }, mirror };
 }
