@@ -1,4 +1,7 @@
 // Connects the start of a node with a restore from the bucket. Its code is loaded only when there is something to restore.
+//
+// The start calls up to three steps. `found` prepares the first metadata, on one node only. `restoreMetadata` moves it to its place.
+// `restoreLogs` downloads the replicas that the metadata still marks as being in the bucket.
 
 import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 import type { Disk } from '../../../common/port/disk.ts';
@@ -25,7 +28,7 @@ const hasReplicasInBucket = (image: MetadataImage, id: BrokerId): boolean =>
 
 export function startRestore(options: FolderRestoreOptions): FolderRestore {
   const { ports, loaded, clusterId, nodeId, configs } = options;
-  const { caudalRemoteRestore: origin, caudalRemoteRestoreBrokers: named } = loaded.config;
+  const { caudalRemoteRestore: origin, caudalRemoteRestoreBrokers: configuredBrokers } = loaded.config;
   const directory = loaded.dataDirectories[0]!;
   const restore = async (): Promise<NodeRestore> =>
     new (await import('./restore/node-restore.ts')).NodeRestore(
@@ -35,8 +38,8 @@ export function startRestore(options: FolderRestoreOptions): FolderRestore {
       },
       ports.cloneOrigin,
     );
-  const found: RestoreFounder = async (directoryId, met) => {
-    const brokers = named.length > 0 ? named.map(Number) : [...met.keys()];
+  const found: RestoreFounder = async (directoryId, peerBrokers) => {
+    const brokers = configuredBrokers.length > 0 ? configuredBrokers.map(Number) : [...peerBrokers.keys()];
     const credentials = loaded.firstCredentials ?? [];
     await (await restore()).found({
       origin,
@@ -46,7 +49,7 @@ export function startRestore(options: FolderRestoreOptions): FolderRestore {
       directoryId,
       nodeId,
       brokers,
-      locations: met,
+      locations: peerBrokers,
       clusterId,
       credentials,
       emptyTopics: [],

@@ -72,7 +72,7 @@ export class BucketCalls {
     return this.deleteNote(key);
   }
 
-  /** Deletes a file without records: an invalidation, or a test object. */
+  /** Deletes a file without records: an invalidation, a term, or a test object. */
   async deleteNote(key: string): Promise<void> {
     await this.#hooks?.beforeChange(key);
     return this.#call('delete', () => this.#store.delete(key));

@@ -15,6 +15,7 @@ export interface BucketPart extends Part {
   readonly keptInBucket: SharedKeptRecords | undefined;
 }
 
+/** The work of a node that becomes the active controller. Only the node of a cluster with a bucket has any. */
 export const loadElectionStep = async ({ loaded }: BrokerOptions): Promise<OpeningSteps['onElected']> =>
   loaded.cluster === undefined || loaded.config.caudalRemoteUrl === ''
     ? undefined

@@ -14,6 +14,9 @@
 //
 // A *purge* is the final removal of a deleted topic, after which it cannot be undeleted. A *fold* reduces the partition
 // count of a topic. The `cause` of a note tells which of the two has happened.
+//
+// A topic is *replaced* if the recovery or the failback of a mirror has deleted it, to copy it again. No person has asked for the loss
+// of its records, so they get a period too.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
@@ -180,7 +183,7 @@ export class RemovedObjects {
 
   /**
    * Writes the notes of replaced topics that their sweeps have not written yet, so that a list of kept records has them at once. Any broker
-   * may call it. Rejects with ObjectStoreError.
+   * may call it. A `name` of null selects all such topics. Rejects with ObjectStoreError.
    */
   async noteReplaced(name: string | null): Promise<void> {
     const image = this.#options.metadata.image();
@@ -191,6 +194,7 @@ export class RemovedObjects {
     }
   }
 
+  /** Writes the notes in the bucket that give a period to inherited objects, and to those that a mirror has removed. */
   async #noteKept(removal: Removal): Promise<void> {
     const { invalidations, catalog, metadata, config, ports } = this.#options;
     const { topicId } = removal;

@@ -119,7 +119,8 @@ export class LocalRetention {
     const end = sealed[expiredSegments(facts, this.#store.context.clock.wall()) - 1]?.nextBaseOffset ?? 0;
     const startMax = this.#replicas.rules.localStartMax(replica, topic.image);
     const segments = sealed.filter(({ nextBaseOffset }) => nextBaseOffset <= Math.min(limit, startMax));
-    // A log that awaits a cut gives up segments only when the disk fills.
+    // A mirror may plan to cut the end off this log, which could leave the disk without records. Such a log gives up segments only
+    // when the disk fills, and never beyond `startMax`.
     return [
       {
         topic,
@@ -145,6 +146,8 @@ export class LocalRetention {
   async #drop({ topic, replica, truncations, uploaded, segments, end }: Drop): Promise<void> {
     const { stored } = replica;
     const { log } = stored;
+    // Checkpoints sync producer snapshots only for tiered logs, and the topic may have just become tiered. So the first drop syncs
+    // them.
     const isFirst = !log.hasRemoteRecords && end > log.logStartOffset;
     if (isFirst && !log.closed && !this.#store.isClosed) await syncSnapshots(stored);
     // The log may have changed since the plan, while the drops of other logs waited for the disk.

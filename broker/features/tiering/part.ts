@@ -42,6 +42,7 @@ export function tieringPart(
   { replicas, tiered, lookUps }: PartitionsPart<TieredStorage>,
 ): TieringPart {
   const { ports, storage, config } = context;
+  // A log that has dropped segments cannot serve their records if the broker starts without its bucket.
   const stranded = tiered
     ? undefined
     : Iterator.from(storage.store.partitions()).find(({ log }) => log.hasRemoteRecords)?.log;

@@ -127,6 +127,7 @@ export class PointDriver {
     const points = await store.list();
     ownership.judge(points);
     const { adopts, begun } = this.#state;
+    // `adopts` is the number of the point that was asked for with `--adopt-bucket`. The permission ends when that point has begun.
     if (ownership.problem?.reason !== 'superseded' || adopts <= begun) return points;
     await ownership.listAgain();
     const image = metadata.image();
@@ -147,7 +148,10 @@ export class PointDriver {
     return store.list();
   }
 
-  /** A point is `unsafe` if a late put can still damage it. That point does not count, and the next one reuses its point files. */
+  /**
+   * A point is `unsafe` if one of its puts got no answer from a server that ignores checksums. That put may still arrive, with wrong
+   * bytes. Such a point does not count, and the next one reuses its point files.
+   */
   async #take(): Promise<'written' | 'unsafe'> {
     const { ports, store, ownership, writeProblem, configs, metadata } = this.#options;
     const points = await this.#listAsOwner();

@@ -61,6 +61,7 @@ export interface RestoreResult extends RestoreReport {
   readonly brokers: readonly number[];
 }
 
+/** Loads the settings, and opens the buckets for `work`. For a clone without a bucket of its own, `run` reads that of the origin. */
 export async function withBucket<T>(
   given: BucketArguments,
   work: (run: RestoreRun, loaded: LoadedConfig, cloneOrigin: RestoreRun | undefined) => Promise<T>,
@@ -172,6 +173,7 @@ export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =
     };
     const own = loaded.config.caudalRemoteUrl === '' ? undefined : run;
     const founding = { ...order, directoryId: random.uuid(), credentials: loaded.firstCredentials ?? [] };
+    // Undefined if an earlier run has written the metadata already. The report is then built from the stored plan.
     const founded = isNewLogDir(disk, directory)
       ? await (cloneOrigin ? foundClone(cloneOrigin, own, founding) : foundFromBucket(run, founding))
       : undefined;

@@ -110,6 +110,7 @@ function logReport(
     });
 }
 
+/** The steps that a takeover and a clone share. `prepare` does the work in the buckets, while the data folder is locked. */
 async function found(
   run: RestoreRun,
   order: FoundingOrder,

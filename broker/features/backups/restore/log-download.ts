@@ -92,6 +92,7 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
   const { plan: key, cloneOf } = restoreStateOf(image);
   if (isDownloaded(ports.disk, order)) return;
   await prepareFolder(run, directory, key);
+  // A clone without a bucket reads that of the cluster which it clones. It must download the objects too, and writes no heartbeats.
   const isFromOrigin = readsFromOrigin(image);
   const points = run.pointsOf(isFromOrigin ? cloneOf : order.clusterId);
   const plan = await (isFromOrigin ? readOriginPlan(points, image) : readPlan(points, key));

@@ -32,6 +32,8 @@ export class NodeRestore {
   found(order: FoundingOrder): Promise<void> {
     const origin = this.#cloneOrigin;
     const { bucket } = this.#options;
+    // `order.origin` is `caudal.remote.restore`. Without it and without a bucket, the node founds a clone that keeps all records on its
+    // disk.
     if (bucket === undefined && order.origin === '')
       return this.#run(origin, async (run) => void (await foundClone(run, undefined, order)));
     return this.#run(bucket, (run) => foundAtStart(run, order, origin && run.beside(origin)));

@@ -40,6 +40,7 @@ export async function* batchesOfObjects(
     }
     if (batches.length > 0) yield batches;
   }
+  // The last batches may have been left out. Empty ones give the log its saved end offset.
   if (next < saved.endOffset)
     yield emptyBatches({ from: next, end: saved.endOffset, leaderEpoch, timestamp: -1 }, crc32c);
 }

@@ -46,6 +46,7 @@ export class RestoreRun {
   /** The number of requests that have failed because the bucket did not answer. */
   outages = 0;
   readonly #patienceMs: number;
+  /** True once `hold` is called. Its warnings replace the reports of progress. */
   #isHeld = false;
   readonly #progress: RunProgress;
 

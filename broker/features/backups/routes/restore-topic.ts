@@ -12,6 +12,7 @@ export const restoreTopicRoute = ({
   voterIds,
 }: Pick<AdminDependencies, 'controller' | 'voterIds'>): AnyRoute =>
   route(restoreTopicApi, {
+    // Each action needs the right Alter on the cluster. The text is for the audit log.
     guard: (guards) =>
       guards.clusterChange(({ action, name, source }) => {
         if (action === 'describe') return undefined;

@@ -1,5 +1,7 @@
 // RestoreTopic: an administrator begins or cancels the restore of one topic, or asks for its state. The request only writes a note.
 // `broker/features/backups/topic-restore/restore-driver.ts` does the work, so the restore goes on without its client.
+//
+// The *order* is the user's choice: the saved topic (`source`), the point, and the settings. `name` is that of the new topic.
 
 import type { WallMs } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';
@@ -71,7 +73,8 @@ export function decideTopicRestore(
   }
   if (action !== 'begin') return refusal(apiError('INVALID_REQUEST', 'The action is not known.'));
   const order = orderOf(command);
-  // The user has run the command again, or the client repeats a request whose response was lost.
+  // The user has run the command again, or the client repeats a request whose response was lost. `lastRestoreId` is the restore that
+  // the client saw before it asked. So a later one with the same order counts as its own, even if that has ended.
   const isRepeated =
     known !== undefined &&
     JSON.stringify(known.order) === JSON.stringify(order) &&

@@ -5,6 +5,8 @@
 //   planning or copying -> failed     the hidden topic is purged
 //
 // A step of an earlier restore, or of another phase, changes nothing. So a former controller cannot disturb the present one.
+//
+// The *hidden topic* is stored like a deleted one, in `topics.deleted`. So it has leaders and replicas, but no client sees it.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { partitionId, type WallMs } from '../../../../common/base/brand.ts';
@@ -111,6 +113,7 @@ function creationRecords(
   const replicationFactor = Math.min(planned.plan.replicationFactor, expectedBrokers(image).length);
   const plan = { ...planned.plan, replicationFactor };
   const offsets = restoredOffsetsRecords(name, planned.partitions);
+  // For example, the point has a log from offset 0 on (`savedStartOffset`), but the bucket has it only from 100 on (`startOffset`).
   const lacksRecords = planned.partitions.some((one) => one.savedStartOffset < one.startOffset);
   if (lacksRecords && !order.allowsMissing)
     return [...offsets, topicRestoreRecord({ ...restore, plan, phase: 'refused' })];

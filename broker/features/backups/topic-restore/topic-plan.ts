@@ -67,7 +67,7 @@ export async function planTopicRestore(
   return { plan, configs, partitions: await findOffsets(bucket, saved, continues) };
 }
 
-/** Extends a tiered partition by the objects that were uploaded after its point. */
+/** Extends a tiered partition by the objects that were uploaded after its point. The start stays, so that lost records show as missing. */
 export async function continued(bucket: BrokerBucket, inPoint: SavedPartition): Promise<SavedPartition> {
   if (!inPoint.isTiered) return inPoint;
   const { saved } = await withNewestObjects(bucket, bucket.store, inPoint);

@@ -59,17 +59,18 @@ export class InheritedPointFiles {
       const { topicId, index } = saved;
       const rule = inheritanceOf(metadata.image(), topicId, index);
       if (rule === undefined || !keepsRecords(rule.reason)) continue;
-      const now = present.get(partitionKey(saved));
+      const inNewest = present.get(partitionKey(saved));
       // A fold empties a partition before it removes it, and a topic with `remote.log.copy.disable` still has its records.
       const isPurged = storedTopic(metadata.image().topics, topicId) === undefined;
-      const start = isPurged ? Infinity : now?.isLeftOut === false ? now.startOffset : 0;
+      // So only a purge, or the log start in the newest point, shows that records were removed.
+      const start = isPurged ? Infinity : inNewest?.isLeftOut === false ? inNewest.startOffset : 0;
       const removed = pointFileRanges(saved).filter(
         (range) =>
           range.pointFile.endOffset <= start &&
           range.leaderEpoch < rule.endEpoch &&
           !isNoted(range, known.get(partitionKey(saved)) ?? []),
       );
-      if (removed.length === 0 || (await this.#isExpired(saved, removed.at(-1)!, rule, now))) continue;
+      if (removed.length === 0 || (await this.#isExpired(saved, removed.at(-1)!, rule, inNewest))) continue;
       const topic = storedTopic(topics, topicId)!.name;
       notes.push({ ...removalNote(rule, removed), topicId, index, topic, sinceMs: ports.clock.wall() });
     }
@@ -80,13 +81,13 @@ export class InheritedPointFiles {
     saved: SavedPartition,
     { pointFile }: PointFileRange,
     { retention }: KeepingRule,
-    now: SavedPartition | undefined,
+    inNewest: SavedPartition | undefined,
   ): Promise<boolean> {
     const { ports, points } = this.#options;
     const key = pointFileKey(points.clusterId, saved, pointFile);
     if (this.#expired.has(key)) return true;
     const batches = await points.readPointFile(saved, pointFile);
-    const laterBytes = now?.files.reduce((sum, { bytes }) => sum + bytes, 0) ?? 0;
+    const laterBytes = inNewest?.files.reduce((sum, { bytes }) => sum + bytes, 0) ?? 0;
     const records = { maxTimestamp: batches === undefined ? -1 : maxTimestampOf(batches), laterBytes };
     if (hasUsedRetention(retention, records, ports.clock.wall(), 1)) this.#expired.add(key);
     return this.#expired.has(key);

@@ -2,6 +2,8 @@
 //
 // A transaction may begin before the invalid records. Its marker has then left the log, so the log may have aborted its first records. They
 // are read too, from the earlier point files of the same restore point. Those in objects are not: a log gets the markers of its objects again.
+// For example, a transaction has records at 490 and 510, and commits at 520. A restore ends the log at 500, and aborts the record at 490.
+// The export has both records. The code calls those below 500 the *first records*.
 //
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.

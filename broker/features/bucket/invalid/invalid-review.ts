@@ -85,7 +85,7 @@ export class InvalidReview {
 
   /** This node has written a point, which is not in the metadata yet. A count from before the point of another node is dropped. */
   onPointWritten(timeMs: number): void {
-    this.#found = this.found;
+    this.#found = this.found; // The getter returns nothing after the point of another node.
     this.#ownPointMs = timeMs;
   }
 

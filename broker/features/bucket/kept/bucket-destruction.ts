@@ -36,6 +36,7 @@ export interface DestructionContext {
 const attempts = 3;
 const changesInFlight = 8;
 
+/** Returns the reason why the object must stay, or undefined. No log needs an object of a partition that is gone. */
 function objectObstacle(
   { image, replicas }: DestructionContext,
   { topicId, partitionIndex }: DestroyKeptRecordsRequest,

@@ -1,5 +1,7 @@
 // Splits the read of an entry in the bucket into responses. The next request usually continues the read, which saves a listing and
 // downloads. A read that was dropped begins again at the offset of the request, so clients notice no state.
+//
+// An *entry* is a range of kept records of one partition and leader epoch (`../rules/invalid-entries.ts`).
 
 import type { TimerHandle, Timers } from '../../../../common/port/timers.ts';
 import type { ReadKeptRecordsRequest } from '../../../../common/protocol/generated/read-kept-records.ts';
@@ -10,6 +12,7 @@ import { type KeptPage, pageBytes } from '../../../host/kept/kept-place.ts';
 
 export interface BucketRead {
   readonly parts: AsyncGenerator<InvalidBatch | DamagedOffsets>;
+  /** The first offset of the entry. Earlier batches belong to transactions that go on in the entry. */
   readonly cutOffset: number;
   readonly endOffset: number;
 }

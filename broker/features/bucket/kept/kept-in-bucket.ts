@@ -84,6 +84,7 @@ export class KeptInBucket implements SharedKeptPlace {
 
   async list(topic: string | null): Promise<DescribeKeptRecordsResponseEntry[]> {
     await this.#sources.retry(() => this.#removed.noteReplaced(topic));
+    // The listing also corrects the metrics: the review forgets those objects of the listed topics that are gone by now.
     const before = new Set(this.#review.found);
     const skipped = new Set<TopicId>();
     const catalog = await invalidCatalog(

@@ -36,7 +36,10 @@ export class FolderProof {
   readonly #options: FolderProofOptions;
   readonly #path: string;
   readonly #text: string;
-  /** `doubtful`: the folder has no stored place, or only its mount has changed. A reboot and a volume snapshot look the same. */
+  /**
+   * `doubtful`: the folder has no stored place, or only its mount has changed. A reboot and a volume snapshot look the same.
+   * `copied`: the stored place names another folder or owner name. A file without its last line, `end`, counts as no place.
+   */
   #status: 'proven' | 'doubtful' | 'copied';
 
   constructor(options: FolderProofOptions) {
@@ -61,7 +64,7 @@ export class FolderProof {
     return this.#status === 'copied';
   }
 
-  /** `members` is `RestoreState.termMembers`. */
+  /** `members` are the processes that the last held term names (`RestoreState.termMembers`). */
   onMembers(members: string): void {
     const { incarnationId } = this.#options;
     if (incarnationId !== undefined && members.includes(memberName(incarnationId))) this.prove();

@@ -143,7 +143,7 @@ export class Ownership {
     return this.#verdict.kind === 'not-owner' ? this.#verdict.problem : undefined;
   }
 
-  /** Logs a change of a problem. */
+  /** Returns the problem that holds now, and logs a change. A problem with the same reason keeps its text and its time. */
   #next(before: BucketProblem | undefined, found: OwnerProblem | undefined): BucketProblem | undefined {
     const { ports } = this.#options;
     if (found?.reason === before?.reason) return before;

@@ -7,6 +7,8 @@
 // rivals that write `holds` at once both list afterwards, so at least one sees the other, and deletes its own term.
 //
 // A controller without proof first skips what an original may have used (`../rules/epoch-skip.ts`).
+//
+// A term is *open* between its two commits. A node has *proof* if it knows that its data folder was not copied from another cluster.
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
@@ -124,6 +126,7 @@ export class TermKeeper {
     if (!this.#isDue) return;
     const holder = lastHeld(link.ownership.terms.all);
     const term = await this.#begin();
+    // If no cluster holds a term, there is nobody to ask.
     if (holder !== undefined && !link.proof.isProven && (await this.#isAnswered(term, holder))) return;
     await this.#write({ ...term, step: 'holds' });
     if (await this.#findsRival()) return;

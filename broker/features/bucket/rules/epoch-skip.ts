@@ -19,7 +19,7 @@ interface FolderStatus {
   readonly place: string;
 }
 
-/** More than a quorum has voters. */
+/** The metadata remembers this many skips of one term. That is more than a quorum has voters. */
 const startsMax = 16;
 
 /** Undefined if nothing is due. Before the first term, no original can have used the bucket. */
@@ -32,10 +32,12 @@ export function epochSkipOf(
   const state = restoreStateOf(image);
   const { begun, term, copiedInTerm } = state;
   // A restart in the same place skips nothing more. Nor does a failover back to it, while the bucket is down and no term can begin.
-  const start = `${term} ${proof.place}`;
+  const termAndPlace = `${term} ${proof.place}`;
   const earlier = state.skippedFor.split(',').filter((one) => one.startsWith(`${term} `));
-  if (term === 0 || earlier.includes(start)) return undefined;
-  const skippedFor = [...earlier, start].slice(-startsMax).join();
+  if (term === 0 || earlier.includes(termAndPlace)) return undefined;
+  const skippedFor = [...earlier, termAndPlace].slice(-startsMax).join();
+  // An empty `inheritance` still asks for the skip (`restore-notes.ts`). A folder that is surely copied notes its inheritance once in a
+  // term.
   if (!proof.isCopied || copiedInTerm === term) return { begun, changes: { skippedFor }, inheritance: [] };
   const inheritance = inheritanceRecords(image, configs, configs.topicConfig(image, ''), copyEpochJump);
   return { begun, changes: { skippedFor, copiedInTerm: term }, inheritance };

@@ -3,6 +3,9 @@
 //
 // A restore or a copy notes that retention for each topic, as a configuration of the resource type of restore points. No point saves these notes.
 // A partition whose leader epoch is far above the lowest one of its topic, as after a mirror, gets a note of its own.
+//
+// For example, a topic with a retention of 7 days is restored into leader epoch 100,003, and then gets a retention of 1 hour. Its note
+// is `100003 604800000 -1`: objects of lower epochs that the log start passes before they are 7 days old become kept records.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { configRecord } from '../../../../common/protocol/generated/record/config-record.ts';
@@ -22,6 +25,10 @@ import type { PointWriter } from './point-writer.ts';
 
 /** Records below `endEpoch` are removed for `reason`, unless `retention` has expired them. The table of reasons decides if they are kept. */
 export interface KeepingRule {
+  /**
+   * `other-owner`: they are inherited. `source-start`: a mirror follows the log start of its source. `topic-replaced`: a mirror has
+   * deleted the topic, to copy it again.
+   */
   readonly reason: 'other-owner' | 'source-start' | 'topic-replaced';
   readonly endEpoch: number;
   readonly retention: RetentionSettings;

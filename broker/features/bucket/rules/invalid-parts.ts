@@ -2,6 +2,9 @@
 //
 // - An *invalidation* is a note in the bucket that records have left a log (`invalidation.ts`). Those records are *invalid*.
 // - A *point file* is a file of a restore point with batches that no object of tiered storage has.
+//
+// For example, an object has the offsets 100 to 199. A mirror moves the log start to 120, and an unclean election ends the epoch at
+// 180. The object then has two parts that are kept: the *head* from 100 to 119, and the invalid records from 180 to 199.
 
 import type {
   SavedPartition,

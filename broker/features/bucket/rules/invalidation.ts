@@ -111,6 +111,10 @@ export const keptUntil = (sinceMs: number, keepMs: number): number => Math.min(u
 export const keeps = (invalidation: Invalidation, range: EpochRange): boolean =>
   keepsRecords(invalidation.removed?.reason ?? 'superseded-history') && covers(invalidation, range);
 
+/**
+ * True if the range is in the epochs of the note, and has records from its `offset` on. A note with `removed` must also reach the end
+ * of the range.
+ */
 export const covers = (invalidation: Invalidation, { leaderEpoch, endOffset }: EpochRange): boolean =>
   invalidation.firstEpoch <= leaderEpoch &&
   leaderEpoch < invalidation.endEpoch &&
@@ -230,6 +234,7 @@ export function unnotedInvalidations(
     const mayBeRestore = offset >= 0 && losses[at - 1]?.leaderEpoch !== leaderEpoch - 1;
     const first = epochs.find(({ epoch }) => epoch >= leaderEpoch);
     if (first === undefined || isNoted(leaderEpoch) || (mayBeRestore && isNoted(leaderEpoch - 1))) return [];
+    // The log has forgotten its earlier epochs, so `first` may have begun below the log start.
     const isPassed = first === epochs[0] && first.startOffset <= startOffset;
     return {
       firstEpoch: 0,

@@ -1,5 +1,5 @@
-// Formats a time without `Date`. This folder is *portable* code (ARCHITECTURE.md): it also runs in simulations, which
-// have their own clock. `Date` can read the real clock, so portable code must not use it.
+// Formats a time without `Date`. This folder is *pure* code (ARCHITECTURE.md): it also runs in simulations, which
+// have their own clock. `Date` can read the real clock, so pure code must not use it.
 
 const dayMs = 86_400_000;
 

@@ -1,5 +1,5 @@
 // The keys of objects, and an overview of this folder, which has the formats and rules of object storage. It does no
-// I/O: `broker/features/tiering` runs the rules (begin with `tiered-storage.ts` there).
+// I/O: this feature, tiering and backups run the rules (begin with `../open-bucket.ts`).
 //
 // A cluster keeps four kinds of data in its bucket:
 //

@@ -1,6 +1,9 @@
 // Decides which of the objects that a deletion has chosen must be kept instead, and returns the notes that keep them.
 //
 // Such a note is an invalidation with the field `removed` (`invalidation.ts`). A `KeepingRule` says which records deserve one.
+//
+// For example, the source of a mirror deletes the offsets below 200, which the retention of the copy would keep. The objects of 0 to 99
+// and 100 to 199 then get one note, with the reason `source-start`, the `offset` 0 and the `end` 200.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
@@ -44,6 +47,7 @@ export const sourceStartRule = (leaderEpoch: number, retention: RetentionSetting
 export function removedTopicRules(image: MetadataImage, topicId: TopicId, index: number): KeepingRule[] {
   const inherited = inheritanceOf(image, topicId, index);
   const rules = inherited === undefined ? [] : [inherited];
+  // Matches every leader epoch, and lets no record expire.
   const all = {
     endEpoch: 2 ** 31 - 1,
     retention: { retentionMs: -1, retentionBytes: -1, cleanupPolicy: [] },
@@ -51,7 +55,7 @@ export function removedTopicRules(image: MetadataImage, topicId: TopicId, index:
   const topic = storedTopic(image.topics, topicId);
   if (topic === undefined && replacedTopicsIn(image).has(topicId))
     rules.push({ ...all, reason: 'topic-replaced' });
-  // The fold of a source may have ended the retention of a closed partition early.
+  // The fold of a source may have ended the retention of a closed partition early. `copies` is false for a fold without a key merge.
   if (topic !== undefined && isMirrored(topic) && topic.fold?.copies === false)
     rules.push({ ...all, reason: 'source-start' });
   return rules;

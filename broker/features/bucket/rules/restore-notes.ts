@@ -1,4 +1,8 @@
 // Commands about restore points. An administrator asks for one, and `broker/features/backups/points/point-driver.ts` notes its progress.
+//
+// Points are numbered. With `number` 7 and `begun` 8, point 7 is written and point 8 has begun. A request then sets `asked` to 9. A
+// request without `asks` only reads this state. With `adoptsBucket`, the cluster forgets its last point, and point 9 may take the
+// bucket back from another cluster.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';
@@ -42,7 +46,7 @@ export function decidePointRequest(
   return { records: restoreStateRecords(changes), response: { ...known, ...changes, ...noError } };
 }
 
-/** Responds with false, and changes nothing, if another controller has begun a point since `begun`, or if the skip is made already. */
+/** Responds with false, and changes nothing, if another controller has begun a point since `begun`, or if the skip of `epoch-skip.ts` is made already. */
 export function decidePointNote(
   { image }: ControllerView,
   { begun, changes, takeback, inheritance }: PointNoteCommand,
@@ -67,6 +71,7 @@ function jumpRecords(image: MetadataImage, { generation, lowestEpochs }: Takebac
     ),
   ];
   for (const { id, partitions } of storedTopics(image.topics))
+    // Only the bucket has this partition. If it is added here, it must begin above the epochs of those objects.
     for (const [index, epoch] of lowestEpochs.get(id) ?? [])
       if (index >= partitions.length) records.push(unusedEpochRecord(id, index, epoch));
   return records;

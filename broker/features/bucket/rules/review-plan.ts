@@ -36,7 +36,7 @@ export function planReview(
   now: number,
 ): ReviewPlan {
   const running = new Set(invalid.filter((one) => now < one.invalidation.untilMs).map(({ key }) => key));
-  // The log may still need an object with a kept head, so that note does not wait for its deletion.
+  // The log may still need an object of which only the first records are kept (a *head*), so that note does not wait for its deletion.
   const whole = invalid.filter((one) => !isHead(one));
   const expired = whole.filter(({ key }) => !running.has(key));
   // A young invalidation stays even without objects, because a delayed put of the former leader may still arrive.

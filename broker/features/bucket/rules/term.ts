@@ -34,6 +34,7 @@ export const listingPeriods = 3;
 /** A cluster that asks waits this long. By then, each node of its original has seen the question, or changes nothing. */
 export const waitPeriods = 4;
 
+/** The unit of the three times above: the interval of the heartbeat, limited to between 1 and 10 seconds. */
 export const periodOf = (heartbeatMs: number): number => Math.min(10_000, Math.max(1_000, heartbeatMs));
 
 const keyForm = /^term-(owner-\d{6}-[0-9a-f]{8})-(\d{10})-([0-9a-f]{8})-(\d{1,5})-(asks|holds)$/;
@@ -59,6 +60,7 @@ export function parseTermKey(clusterId: string, key: string): ListedTerm | undef
   };
 }
 
+/** The name of the owner as keys have it. The metadata of a cluster that was never restored has an empty one. */
 export const ownerIn = ({ owner }: RestoreState): string => ownerOfPoint({ id: pointId(owner, 0) });
 
 /** The listed terms of one owner, as one metadata sees them. */

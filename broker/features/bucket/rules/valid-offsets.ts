@@ -3,6 +3,8 @@
 // election, does no harm, and uploads need no fencing.
 //
 // An *object* is a file in the bucket with record batches of one partition and one leader epoch.
+//
+// For example, an object of epoch 4 has the offsets 100 to 299, and the log begins epoch 5 at 200. The offsets 100 to 199 are valid.
 
 import { epochEndIn } from '../../../../common/base/history/position.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';

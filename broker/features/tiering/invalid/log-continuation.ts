@@ -6,6 +6,8 @@
 // - A *run* of objects is a range of offsets that valid objects cover without a gap (`broker/features/bucket/rules/object-runs.ts`).
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+//
+// For example, the log ends at 300, and objects have the offsets 0 to 499. The replica empties its disk and continues at 500.
 
 import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';

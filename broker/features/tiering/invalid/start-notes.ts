@@ -3,6 +3,9 @@
 //
 // A note reaches from the first offset of an object to the new start, which may lie within an object. It replaces the earlier notes of the
 // same object. So a source that deletes all the time causes no more notes than the partition has objects.
+//
+// For example, an object has the offsets 100 to 199. The start moves to 120, and a note keeps 100 to 119. When the start moves to 150,
+// a note for 100 to 149 replaces it. Such a note is an invalidation with the field `removed` (`../../bucket/rules/invalidation.ts`).
 
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import { ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';

@@ -28,8 +28,10 @@ export interface DescribeTiersDependencies {
   readonly tiered: TieredStorage | undefined;
 }
 
+/** As in ListOffsets, it asks for the record with the highest timestamp. Other negative values ask for no record. */
 const newestTimestamp = -3;
 
+/** Resolves to undefined for a partition that is not tiered and has no known objects. The response leaves it out. */
 async function tiersOf(
   { lookUps, tiered }: DescribeTiersDependencies,
   leader: PartitionLeader,
@@ -47,7 +49,7 @@ async function tiersOf(
   return describeTiersResponsePartition({
     partitionIndex: log.partition,
     localStartOffset: log.localStartOffset,
-    // An empty log is not listed.
+    // -1 means that the leader has not listed its objects yet. An empty log needs no listing.
     uploadedOffset: manager?.uploaded?.end ?? (log.logEndOffset === 0 ? 0 : -1),
     bucketBytes: manager?.summary?.bytes ?? (log.logEndOffset === 0 ? 0 : -1),
     spans: spans.map(({ from, end, maxTimestamp, bytes }) => ({

@@ -8,6 +8,9 @@
 //   (`../upload/object-survey.ts`).
 // - `history` has the leader epochs of the log with their start offsets. It *contradicts* an object if the log has
 //   records of another epoch at offsets of the object.
+//
+// `judge` finds the objects with records that the log has lost. `sift` then checks the *garbage*, the objects that the listing has
+// chosen for deletion. An invalidation is *undone* if a later election or restore has brought its records back.
 
 import type { KeepingRule } from '../../bucket/rules/inheritance.ts';
 import {
@@ -205,6 +208,7 @@ export class KeepingJudge {
       const aheadMsMax = config.messageTimestampAfterMaxMs;
       this.#removalNotes = removalNotes(passed, { rules, known, laterBytes, aheadMsMax, now: this.beganMs });
     }
+    // `isFull`: the later records alone reach `retention.bytes`. A `head` is a note that keeps only the first records of an object.
     // The size-based retention of a source stops within nearly each object of the copy. Those notes must not hold the objects back.
     const isFull = hasUsedRetention(config, { maxTimestamp: -1, laterBytes }, this.beganMs, 1);
     return garbage.flatMap((object) => {

@@ -7,6 +7,8 @@
 //   valid     It enters the summary, and replicas may drop their segments for it
 //
 // An object is *kept* if it has records that the log has lost, until `caudal.kept.records.ms` has passed (`keeping-judge.ts`).
+//
+// The *confirmed start* is the log start offset that every replica which can be elected has reached.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';

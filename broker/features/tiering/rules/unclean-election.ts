@@ -1,6 +1,9 @@
 // The rules for a replica that an unclean election has chosen: the limit of its wait for the bucket, and the invalidations that it writes.
 //
 // An *invalidation* is a note in the bucket that records have left a log. Objects with those records are kept for a period.
+//
+// For example, the elected log ends at 300 in epoch 4, and the new epoch is 7. All epochs below 7 become invalid from 300 on. The
+// epochs 5 and 6, which this log has missed, become invalid at all offsets.
 
 import {
   invalidationsOfNewEpoch,

@@ -163,6 +163,7 @@ export class LeaderObjectManager {
     return this.#known.kind === 'guest' ? undefined : this.uploaded;
   }
 
+  /** True if this cluster could not write at the last listing, and now can. It then lists again before it trusts the objects. */
   get #isListingOutdated(): boolean {
     return this.#known.kind === 'guest' && this.#context.mayWrite();
   }

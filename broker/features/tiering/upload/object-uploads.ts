@@ -62,7 +62,7 @@ const attempts = 4;
 export class ObjectUploads {
   readonly limits: BucketLimits;
   readonly #options: ObjectUploadsOptions;
-  /** An upload runs a fifth of the time once producers write a tenth of its bytes meanwhile. */
+  /** Slows uploads beside producers. If they write 1 MiB or more while an upload reads 10 MiB, it pauses for up to four fifths of the time. */
   readonly #pace: CatchUpPace;
   readonly #memory: UploadMemory;
 

@@ -51,6 +51,8 @@ async function alter(
   if (!hasShareGroups(image().features)) return response({ errorCode: errorCode.UNSUPPORTED_VERSION });
   if (groupId === '') return response({ errorCode: errorCode.INVALID_GROUP_ID });
   const { visibleByName } = image().topics;
+  // A client that executes a plan adds a tag with the topics as the plan has shown them. The request is refused if the same names and
+  // offsets may mean other records by now.
   const shown = ShownTopics.in(unknownTags);
   for (const { topicName, partitions } of shown === undefined ? [] : topics)
     if (

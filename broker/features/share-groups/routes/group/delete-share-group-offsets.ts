@@ -27,14 +27,17 @@ export const deleteShareGroupOffsetsRoute = ({
       if (groupId === '') return response({ errorCode: errorCode.INVALID_GROUP_ID });
       const { visibleByName } = image().topics;
       const topicIds = new Set(topics.flatMap(({ topicName }) => visibleByName.get(topicName)?.id ?? []));
-      const known = await groups.ask(groupId, 'deleteShares', { groupId, topicIds });
-      if (known instanceof CoordinatorRefusal) return response({ errorCode: known.errorCode });
-      if ('errorCode' in known) return response({ errorCode: known.errorCode, errorMessage: known.message });
-      const code = known.size === 0 ? errorCode.NONE : await stateWorker.work(groupId);
+      const topicsWithState = await groups.ask(groupId, 'deleteShares', { groupId, topicIds });
+      if (topicsWithState instanceof CoordinatorRefusal)
+        return response({ errorCode: topicsWithState.errorCode });
+      if ('errorCode' in topicsWithState)
+        return response({ errorCode: topicsWithState.errorCode, errorMessage: topicsWithState.message });
+      // The group has only noted the deletion. The worker now tries once to carry it out at the share coordinators.
+      const code = topicsWithState.size === 0 ? errorCode.NONE : await stateWorker.work(groupId);
       return response({
         responses: topics.map(({ topicName }) => {
           const topicId = visibleByName.get(topicName)?.id;
-          if (topicId !== undefined && known.has(topicId))
+          if (topicId !== undefined && topicsWithState.has(topicId))
             return { topicName, topicId, errorCode: code, errorMessage: null };
           return {
             topicName,

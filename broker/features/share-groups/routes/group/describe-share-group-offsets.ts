@@ -107,6 +107,7 @@ async function offsetsOf(
     const end = ends.get(place);
     if (code !== errorCode.NONE) return withoutOffset(place.partition, code);
     if (typeof end === 'number') return withoutOffset(place.partition, end);
+    // With the start offset 100, the high watermark 150, and 20 finished records between them, the lag is 30.
     const lag = end === undefined ? -1 : Math.max(0, end.offset - startOffset - deliveryCompleteCount);
     return { ...withoutOffset(place.partition, code), startOffset, leaderEpoch, lag };
   });

@@ -18,7 +18,7 @@ export function shareGroupHeartbeatRoute({
   stateWorker,
   image,
 }: ShareGroupDependencies): AnyRoute {
-  /** Connections that have had a successful heartbeat. */
+  /** Connections that have had a successful heartbeat. The first one gets the assignment again, because a response may be lost. */
   const known = new WeakSet<ConnectionInfo>();
   return route(shareGroupHeartbeatApi, {
     guard: (guards) => guards.groupHeartbeat(),
@@ -28,10 +28,12 @@ export function shareGroupHeartbeatRoute({
       if (!hasShareGroups(image().features)) return response({ errorCode: errorCode.UNSUPPORTED_VERSION });
       if (request.groupId === '')
         return response({ errorCode: errorCode.INVALID_REQUEST, errorMessage: "GroupId can't be empty." });
+      // Another feature may hold the member back, and gives its reason. Clients retry after this error.
       const wait = gate.onHeartbeat(request);
       const errorMessage = wait && (await wait);
       if (errorMessage !== undefined)
         return response({ errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS, errorMessage });
+      // During a reset of the offsets, a member would get records by the old state.
       if (stateWorker.isResetting(request.groupId))
         return response({ errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS });
       const answer = await groups.ask(request.groupId, 'shareHeartbeat', {

@@ -5,7 +5,7 @@
 // - The acknowledgements are committed first. A request that has any does not wait for records, so that they are confirmed at once.
 // - Only the records in `acquiredRecords` belong to the member; a batch may have others too. The first batch is returned even if it is
 //   larger than `maxBytes`, unless that is 0.
-// - A leader whose session has ended acquires nothing, and answers NOT_LEADER_OR_FOLLOWER.
+// - A broker whose session with the controller has expired acquires nothing, and answers NOT_LEADER_OR_FOLLOWER.
 // - The client needs the right Read on the group, and on each topic at each request of a session.
 
 import {

@@ -103,7 +103,7 @@ export class ShareRequests {
     return { principal: principalText(connection.principal), groupId, memberId };
   }
 
-  /** An unknown topic id is allowed here, and gets its own error later. */
+  /** Without `access`, all topics are allowed. So is an unknown topic id, which gets its own error later. */
   #rightOf({ access }: RequestContext, operation: 'Read' | 'Describe'): (topicId: TopicId) => boolean {
     return (topicId) => {
       const name = access && this.#dependencies.replicas.visibleTopicById(topicId)?.name;
@@ -126,7 +126,7 @@ export class ShareRequests {
     const { replicas, config } = this.#dependencies;
     const session = this.#sessionOf(request, context);
     if ('errorCode' in session) {
-      // Clients ask again at once.
+      // Clients ask again at once, so the refusal is delayed.
       if (session.errorCode === errorCode.SHARE_SESSION_LIMIT_REACHED)
         await this.#pause(request.maxWaitMs, context);
       return shareFetchResponse(session);

@@ -25,6 +25,7 @@ export function stateRoute<Name extends StateApiName>(name: Name, host: StateDep
     // A request has only one group. Those of other groups must not wait for its commit.
     overlaps: true,
     async handle({ groupId, topics: received }) {
+      // Tagged fields point into the buffer of the request, which is used again while this handler waits.
       const topics = received.map(({ topicId, partitions }) => ({
         topicId,
         partitions: partitions.map((fields) => withCopiedTags(fields)),
