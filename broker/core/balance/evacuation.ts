@@ -26,7 +26,7 @@ export function planEvacuation(
   }
 }
 
-export const replicationFactorOf = ({ partitions }: TopicImage): number =>
+const replicationFactorOf = ({ partitions }: TopicImage): number =>
   partitions.reduce((most, partition) => Math.max(most, targetReplicas(partition).length), 0);
 
 function evacuateTopic(

@@ -22,8 +22,7 @@ import { schemaValidationProblem } from './schema-validation.ts';
 import { tieringProblem } from './tiering-validation.ts';
 
 /** Returns the most similar name of a topic configuration. */
-export const nearestTopicConfigName = (name: string): string | undefined =>
-  nearestName(name, topicConfigs.keys());
+const nearestTopicConfigName = (name: string): string | undefined => nearestName(name, topicConfigs.keys());
 /** Returns the most similar name of a broker configuration. For a topic configuration, it is the one that sets its default. */
 export const nearestBrokerConfigName = (name: string): string | undefined =>
   topicConfigs.get(name)?.synonyms[0]?.name ?? nearestName(name, brokerConfigs.keys());

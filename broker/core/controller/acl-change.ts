@@ -18,7 +18,7 @@ import { type ApiError, apiError, noError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 
 /** Rules of a cluster, about 500 bytes of memory each. */
-export const aclsMax = 200_000;
+const aclsMax = 200_000;
 /** Rules that one request creates or deletes, as in Kafka. */
 export const aclsPerRequestMax = 10_000;
 /** Characters in the rules of one request. Its records are one batch of the metadata log. */

@@ -16,7 +16,7 @@ import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 
 /** Same as in Kafka. */
-export const producerIdBlockSize = 1000;
+const producerIdBlockSize = 1000;
 
 const highIdsStart = 2 ** 32;
 /** The high ids end far below those that mirrors reserve (`broker/core/partition/producer-id-ranges.ts`). */
@@ -78,7 +78,7 @@ export function decideProducerIdSkip(
 }
 
 /** Rejects a stale broker epoch: the broker has registered again since. */
-export function brokerEpochError(
+function brokerEpochError(
   view: ControllerView,
   brokerId: BrokerId,
   brokerEpoch: number,

@@ -16,13 +16,13 @@ export interface SupportedFeature {
 /** The format of the metadata. Without a level, the metadata is from a release of Caudal that did not have it yet. */
 export const metadataVersion = 'metadata.version';
 /** Level 1 is the consumer protocol (KIP-848). */
-export const groupVersion = 'group.version';
+const groupVersion = 'group.version';
 /** Level 1 has flexible fields in `__transaction_state`, level 2 a new producer epoch for each transaction (KIP-890). */
 export const transactionVersion = 'transaction.version';
 /** Level 1 has share groups (KIP-932), level 2 their dead letters (KIP-1191). */
 export const shareVersion = 'share.version';
 /** Level 1 keeps replicas that may lead although they are not in sync (KIP-966). */
-export const elrVersion = 'eligible.leader.replicas.version';
+const elrVersion = 'eligible.leader.replicas.version';
 /** Its level is in the control records of the quorum. */
 export const quorumVersion = 'kraft.version';
 

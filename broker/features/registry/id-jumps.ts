@@ -13,7 +13,7 @@ import type { IdSkip } from './rules/changes.ts';
 /** For an unclean election, a deletion of the topic, or the failover of its mirror. */
 export const idsPerLoss = 10_000;
 /** A restore also forgets the losses that were counted after its point. So it must skip more ids than their jumps did. */
-export const idsPerRestore = 100_000;
+const idsPerRestore = 100_000;
 
 /** Returns the jump that a log with this mark lacks. The mark of another cluster, from which the log was copied, does not count. */
 export function missingJump(

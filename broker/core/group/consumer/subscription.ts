@@ -12,7 +12,7 @@ import type { ConsumerMember } from './consumer-member.ts';
 import { epochRecord, patternTombstone } from './group-record-list.ts';
 
 /** Returns all subscribed names, including topics that do not exist. */
-export function subscribedNames(group: ConsumerGroup): Set<string> {
+function subscribedNames(group: ConsumerGroup): Set<string> {
   const names = new Set<string>();
   for (const [name] of group.subscribers.entries()) names.add(name);
   for (const [pattern] of group.patternUsers.entries()) {

@@ -16,7 +16,7 @@ import type { MetadataImage } from '../image.ts';
 import type { MetadataRecord } from '../metadata-record.ts';
 import type { TopicImage } from '../topics.ts';
 
-export const topicRestoreResourceType = 110;
+const topicRestoreResourceType = 110;
 
 export type TopicRestoreOrder = Pick<
   RestoreTopicRequest,

@@ -70,8 +70,8 @@ function jumpRecords(image: MetadataImage, { generation, lowestEpochs }: Takebac
       Math.max(lowestEpochs.get(id)?.get(index) ?? 0, epochAfterTakeover(image, epoch, generation)),
     ),
   ];
+  // Only the bucket has this partition. If it is added here, it must begin above the epochs of those objects.
   for (const { id, partitions } of storedTopics(image.topics))
-    // Only the bucket has this partition. If it is added here, it must begin above the epochs of those objects.
     for (const [index, epoch] of lowestEpochs.get(id) ?? [])
       if (index >= partitions.length) records.push(unusedEpochRecord(id, index, epoch));
   return records;

@@ -43,7 +43,7 @@ const removes = (before: Fold | undefined, next: Fold): boolean =>
   before?.phase === 'gone' && next.phase === 'done';
 
 /** Returns the metadata records that store a changed fold. The step from `gone` to `done` also removes the closed partitions. */
-export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): MetadataRecord[] {
+function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): MetadataRecord[] {
   const { partitions, fold: before } = topic;
   const isRemoval = removes(before, changed);
   const fold: Fold = {

@@ -52,7 +52,7 @@ export async function retainedBelow(
 }
 
 /** Returns the offsets that the local log cannot serve: those below its start, and those whose objects the bucket has lost. */
-export function absentOffsets({ tiered }: StartsContext, { topic, leader }: LedPartition): ComparedRange[] {
+function absentOffsets({ tiered }: StartsContext, { topic, leader }: LedPartition): ComparedRange[] {
   const gaps = tiered?.objectManagerOf(leader)?.gaps ?? [];
   return [
     { start: startOffsetOf(topic.image, leader.partition), end: leader.stored.log.logStartOffset },

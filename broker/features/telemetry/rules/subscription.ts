@@ -10,7 +10,7 @@ import { parseConfigValue } from '../../../core/config/config-value.ts';
 import { TopicPattern } from '../../../core/group/pattern/topic-pattern.ts';
 import { configResourceType, type ConfigsImage, type ConfigValues } from '../../../core/metadata/configs.ts';
 
-export const clientSelectors = [
+const clientSelectors = [
   'client_id',
   'client_instance_id',
   'client_software_name',
