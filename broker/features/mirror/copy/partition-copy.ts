@@ -8,12 +8,7 @@
 //   RecordIntake          Handles the offsets without records.
 //   CopyWriter            Appends.
 //
-// The states of a copy:
-//
-//   detached    It has no link: at first, and after `retry` or `suspect`.
-//   unchecked   It fetches, but appends nothing. The source must first prove that it still has the copied records.
-//   checked     It appends, and follows the source's log start. A new link, a rejected write or a doubt makes it unchecked again.
-//   failed      `problems.failure` is set. It gets no link any more.
+// A copy has two independent states: `LinkState` says whether it may append, and `CopyActivity` whether it may fetch.
 //
 // The partition can get another link during each `await`. The result of work for an old link is then dropped.
 
@@ -85,6 +80,23 @@ export interface SourceAnswer extends AnswerTimes {
   readonly hadRoom: boolean;
 }
 
+type LinkState =
+  /** The copy has no link: at first, and after `retry` or `suspect`. */
+  | 'detached'
+  /** It appends nothing. The source must first prove that it still has the copied records. */
+  | 'unchecked'
+  /** It appends, and follows the source's log start. A new link, a rejected write or a doubt makes it unchecked again. */
+  | 'checked'
+  /** It gets no link any more. */
+  | 'failed';
+
+type CopyActivity =
+  /** The last batch of the local log must be read: before the first fetch, and again after a rejected write. */
+  | { readonly kind: 'needs-last-batch' }
+  | { readonly kind: 'fetching' }
+  /** `runAside` waits for a read or a question, and the partition is not fetched. `next` follows, also after an error. */
+  | { readonly kind: 'aside'; next: 'needs-last-batch' | 'fetching' };
+
 /** The batches of one answer are checked and appended in slices, between which the event loop can turn. */
 const sliceBatchesMax = 2048;
 const sliceBytes = 256 << 10;
@@ -115,10 +127,8 @@ export class PartitionCopy {
   #link: CopyLink | undefined;
   readonly #position = new MirrorPosition();
   #emptyAnswers = new EmptyAnswers();
-  /** The last batch of the local log is read before the first fetch, and again after a rejected write. */
-  #knowsLastBatch = false;
-  /** The partition is not fetched while `runAside` waits for a read or a question. */
-  #runsAside = false;
+  #activity: CopyActivity = { kind: 'needs-last-batch' };
+  /** No fetch or read begins before this time. A pause can begin in any activity, and outlast it. */
   #pausedUntil = 0;
   /** The time of the last examination beside the fetches: of the records, or of an empty end. */
   #examinedAt = -Infinity;
@@ -148,9 +158,15 @@ export class PartitionCopy {
     return this.#position.sourceStart;
   }
 
+  get #linkState(): LinkState {
+    if (this.problems.failure !== undefined) return 'failed';
+    if (this.#link === undefined) return 'detached';
+    return this.#position.isChecked ? 'checked' : 'unchecked';
+  }
+
   /** True if the source partition has passed the check on the present link. */
   get isChecked(): boolean {
-    return this.#link !== undefined && this.#position.isChecked;
+    return this.#linkState === 'checked';
   }
 
   /** True if a fetch would probably be answered at once. */
@@ -163,7 +179,7 @@ export class PartitionCopy {
   }
 
   attach(link: CopyLink): void {
-    assert(this.problems.failure === undefined, 'a failed partition is not fetched again');
+    assert(this.#linkState !== 'failed', 'a failed partition is not fetched again');
     this.detach();
     this.#link = link;
     this.#position.onNewLink();
@@ -202,9 +218,9 @@ export class PartitionCopy {
   /** Returns the offset for the next fetch. Undefined if the partition must be left out of it. */
   nextFetch(now: number): number | undefined {
     const { writer } = this;
-    if (this.#runsAside || now < this.#pausedUntil) return undefined;
+    if (this.#activity.kind === 'aside' || now < this.#pausedUntil) return undefined;
     if (!writer.isIntact) this.#onRejectedWrite(now);
-    else if (!this.#knowsLastBatch) this.#readLastBatch();
+    else if (this.#activity.kind === 'needs-last-batch') this.#readLastBatch();
     else if (writer.mayAppend && writer.hasRoom && !this.intake.awaitsMetadata) {
       const watchedAt = Math.max(this.progress.answeredAt, this.#examinedAt);
       const isUnwatched = now - watchedAt > unwatchedMsMax && this.#link?.usesTopicId() === false;
@@ -220,7 +236,7 @@ export class PartitionCopy {
 
   #onRejectedWrite(now: number): void {
     this.writer.restart();
-    this.#knowsLastBatch = false;
+    this.#activity = { kind: 'needs-last-batch' };
     this.#position.checkAgain();
     this.#pausedUntil = now + rejectedWriteMs;
   }
@@ -238,18 +254,19 @@ export class PartitionCopy {
       await this.intake.load();
       this.history.onLogEnd(this.writer.end);
       this.unmarked.onNewEpoch(this.writer.end);
-      this.#knowsLastBatch = true;
+      if (this.#activity.kind === 'aside') this.#activity.next = 'fetching';
+      else this.#activity = { kind: 'fetching' };
     });
   }
 
   /** Runs work for which the other partitions of the fetcher must not wait. */
   runAside(work: () => Promise<void>): void {
     const link = this.#link;
-    this.#runsAside = true;
+    if (this.#activity.kind !== 'aside') this.#activity = { kind: 'aside', next: this.#activity.kind };
     void work()
       .catch((error: unknown) => this.#onError(error, link))
       .then(() => {
-        this.#runsAside = false;
+        if (this.#activity.kind === 'aside') this.#activity = { kind: this.#activity.next };
         this.#link?.wake();
       });
   }
@@ -361,7 +378,7 @@ export class PartitionCopy {
   #onHandled(link: CopyLink, { partition }: SourceAnswer): void {
     const { writer, progress, problems } = this;
     progress.onCopied(writer.end, this.leader.highWatermark);
-    if (!this.#position.isChecked || this.#runsAside) return;
+    if (!this.#position.isChecked || this.#activity.kind === 'aside') return;
     if (writer.end === progress.sourceEnd) problems.onProgress();
     else if (!this.#emptyAnswers.wasLastEmpty) problems.onAnswer();
     if (writer.end === partition.highWatermark) this.#newBatches.onCaughtUp(link, partition.lastStableOffset);
