@@ -7,6 +7,8 @@
 //   drain     its bytes since the join offset; done when it    its high watermark; done when it has no records and no open transaction
 //             has the keys of all its closed partitions
 //   gone                                                       the same as in `drain`
+//
+// In the stored fold, `copies` means that the fold merges keys. In a question, `isCopied` means that the target has all merged keys.
 
 import type { Offset } from '../../../common/base/brand.ts';
 import { endOf, joinOffsetOf } from '../../core/metadata/feature-records/fold.ts';

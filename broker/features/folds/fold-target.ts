@@ -42,6 +42,7 @@ export class FoldTarget {
   mustWait({ topicId, foldId, target }: AppendFoldedRequest): boolean {
     const topic = this.#context.replicas.visibleTopicById(topicId);
     const fold = topic?.image.fold;
+    // Each fold of a topic has a higher id than the one before.
     if (fold === undefined || fold.id < foldId || (fold.id === foldId && fold.phase === 'prepare'))
       return true;
     const leader = topic?.replicas[target]?.leader;
@@ -64,6 +65,7 @@ export class FoldTarget {
     // In a failover, the closed partition may take writes a moment before its target. The producer must retry.
     if (found.leader.isReserved) return errorCode.NOT_ENOUGH_REPLICAS;
     const laneId = producerIdOf(batch);
+    // The producer is not idempotent, so it has no sequence to check.
     if (laneId < 0) return undefined;
     const { leader } = found;
     const { inheritedProducers } = this.#context;

@@ -127,6 +127,7 @@ export class KeyMerge {
     } catch (error) {
       if (!(error instanceof TooManyKeys)) throw error;
     }
+    // Halves the slice: the keys with `hash % 2 === 1` become those with `hash % 4 === 1` and `hash % 4 === 3`.
     await this.run(divisor * 2, remainder);
     await this.run(divisor * 2, remainder + divisor);
   }
@@ -148,7 +149,7 @@ export class KeyMerge {
     const newest = this.#newScan(0);
     await this.#scan(slice, newest, this.#input.end, this.#input.read);
     for (let offset = 0; offset < this.#input.end && newest.offsets.size > 0; ) {
-      const run = this.#advanced(offset, await this.#input.read(offset));
+      const run = this.#checkedRun(offset, await this.#input.read(offset));
       const batches: BatchToMerge[] = [];
       let heldBytes = 0;
       for (const batch of run.batches) {
@@ -167,13 +168,13 @@ export class KeyMerge {
     }
   }
 
-  #advanced(offset: number, run: BatchRun): BatchRun {
-    this.#check();
+  #checkedRun(offset: number, run: BatchRun): BatchRun {
+    this.#throwIfInterrupted();
     if (run.nextOffset <= offset) throw new MergeInterrupted(`no batch was read at offset ${offset}`);
     return run;
   }
 
-  #check(): void {
+  #throwIfInterrupted(): void {
     const { topic, fold, leader } = this.#target;
     const isCurrent = topic.image.fold?.id === fold.id && topic.image.fold.phase === 'drain';
     if (!isCurrent || !leader.isWritable || leader.isReserved || this.#context.isStopped())
@@ -197,9 +198,10 @@ export class KeyMerge {
   async #scan(slice: KeySlice, scan: KeyScan, end: number, read: MergeInput['read']): Promise<void> {
     const { offsets } = scan;
     while (scan.end < end) {
-      const run = this.#advanced(scan.end, await read(scan.end));
+      const run = this.#checkedRun(scan.end, await read(scan.end));
       for (const batch of run.batches) {
         const records = await this.#recordsOf(slice, batch);
+        // `makeRoom` is a generator. This runs it to its end.
         Array.from(offsets.makeRoom(records.length));
         for (const { key, offset } of records)
           if (!offsets.put(key, 0, key.length, offset)) throw new TooManyKeys();
@@ -225,12 +227,13 @@ export class KeyMerge {
       );
   }
 
+  /** Scans most of the target while producers still write. They wait only for the rest of the scan, and for the append. */
   async #merge(slice: KeySlice, batches: readonly BatchToMerge[]): Promise<void> {
     for (let left = batches; left.length > 0; ) {
       await this.#scanTarget(slice);
       this.#isAppending = true;
       try {
-        left = await this.#appendFree(slice, left);
+        left = await this.#appendMissing(slice, left);
       } finally {
         this.#isAppending = false;
       }
@@ -246,12 +249,12 @@ export class KeyMerge {
    * Appends the records whose key the target does not have. Returns the records to try again: those whose key an open transaction may have
    * written, or all of them if the target has grown since the scan.
    */
-  async #appendFree(slice: KeySlice, batches: readonly BatchToMerge[]): Promise<readonly BatchToMerge[]> {
+  async #appendMissing(slice: KeySlice, batches: readonly BatchToMerge[]): Promise<readonly BatchToMerge[]> {
     const { leader } = this.#target;
     await this.#scanTarget(slice);
     const { append: free, undecided } = byVerdict(slice, batches);
     const encoded = await Promise.all(free.map((batch) => this.#encode(batch)));
-    this.#check();
+    this.#throwIfInterrupted();
     if (leader.isUnderMinIsr()) throw new MergeInterrupted('too few replicas are in sync');
     if (slice.written.end < leader.stored.log.logEndOffset) return batches;
     this.#assertMayAppend();

@@ -23,6 +23,7 @@ export async function askCoordinators<Request, Response extends { errorCode: num
   const responses: Response[] = [];
   const problems = await Promise.all(
     Array.from(byLeader, async ([leader, shards]) => {
+      // A broker of Apache Kafka or of an older release does not know the request. Its groups are left out, without an error.
       if (calls.lacksOwnApis(leader)) return undefined;
       const response = await calls.ask(leader, api, requestFor(shards), here);
       if (response?.errorCode === errorCode.NONE) return void responses.push(response);

@@ -1,4 +1,7 @@
 // Tells the coordinators of all groups about a change, before it happens.
+//
+// A *growth* adds partitions to a topic, and its groups get offsets for them first. An *expiry* is a segment that retention will delete,
+// and the coordinators store which of its records their groups have not read.
 
 import { partitionsPerRequestMax } from '../../core/config/new-partitions.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -30,6 +33,7 @@ export async function receiveAnnouncement(
     // The metadata here may be older than that of the sender, which tries again.
     if (from > count || phase === 'prepare' || phase === 'fold' || phase === 'drain')
       return { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION };
+    // A negative count makes the request invalid.
     added += from < 0 ? Infinity : Math.max(1, to - from);
   }
   if (added > partitionsPerRequestMax || expiries.length > expiriesMax)

@@ -25,10 +25,12 @@ async function backlogAt(
   const next = Math.max(offset, logStartOffset);
   const end = leader.highWatermark;
   if (next >= end) return backlog();
+  // An estimate of the time at which the first unread record was written.
   const written = evenlyWrittenAt(log, next);
   if (written === undefined) return backlog({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
   const bytes = bytesFrom(log, next) ?? Math.ceil((log.size * (end - next)) / (end - logStartOffset));
   const ageMs = Math.max(0, Math.ceil(clock.wall() - written));
+  // Transaction markers at the end are no backlog. Only a short range is read to find them.
   const dataEnd = end - next > markersMax ? end : await readDataEnd(readPath, log, next, end);
   return backlog({ records: dataEnd - next, bytes, ageMs });
 }

@@ -15,6 +15,7 @@ const deletedMax = 100_000;
 
 export class ExpiryAnnouncer {
   readonly #dependencies: ReaderDependencies;
+  /** The segments that were deleted without an announcement, and still need one. */
   readonly #deleted = new Set<Expiry>();
   #failingSinceMs: number | undefined;
   #retry: TimerHandle | undefined;

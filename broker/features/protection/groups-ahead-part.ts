@@ -27,6 +27,7 @@ export function groupsAheadPart(
     if ((leader.isUnclean || isAfterLoss) && topics.visibleByName.has(shareStateTopicName))
       groupsAhead.check(topic.id, {
         partition: leader.partition,
+        // The tail has the records that only this election commits. A group beyond its start counts as ahead too.
         endOffset: leader.unnotedTail?.offset ?? log.logEndOffset,
         openOffset: leader.firstInheritedTransaction,
       });

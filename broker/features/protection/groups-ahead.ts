@@ -1,5 +1,7 @@
 // Finds the share groups that are beyond the end of a log which has lost records. A share group goes back when its leader loads it. That
 // happens now, so its lag is right at once. Consumer groups go back at their coordinators (`coordinator/losses/loss-follower.ts`).
+//
+// For example, a share group starts at offset 120, and an unclean election leaves a log that ends at 100. The group continues at 100.
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import { sleep } from '../../../common/port/timers.ts';
@@ -64,12 +66,13 @@ export class GroupsAhead {
       }
       const cuts = this.#pending.get(topicId)!;
       this.#pending.delete(topicId);
-      for (const cut of cuts) for (const group of groups) await this.#report({ topicId, topic }, cut, group);
+      for (const cut of cuts)
+        for (const group of groups) await this.#loadIfAhead({ topicId, topic }, cut, group);
     }
     this.#isRunning = false;
   }
 
-  async #report(
+  async #loadIfAhead(
     { topicId, topic }: { readonly topicId: TopicId; readonly topic: string },
     { partition, endOffset, openOffset }: CutPartition,
     { groupId, offsets }: TopicReader,

@@ -38,6 +38,7 @@ export class OrderBarriers {
 
   #refreshOne(topic: HostedTopic, isNew: boolean): void {
     const barrier = barrierOf(topic);
+    // Its start time identifies a barrier.
     const isSame = this.#running.get(topic)?.barrier.sinceMs === barrier?.sinceMs;
     if (isSame && (barrier === undefined || barrier.state === 'holding')) return;
     this.#end(topic);

@@ -28,6 +28,10 @@ export async function readersOf(
   return responses.flatMap(({ groups }) => groups).sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
 }
 
+/**
+ * Without `shards`, it asks all coordinators. With them, it answers for this broker, which must lead those partitions of
+ * `__consumer_offsets`.
+ */
 export async function describeTopicReaders(
   dependencies: ReaderDependencies,
   { topic, shards }: DescribeTopicReadersRequest,

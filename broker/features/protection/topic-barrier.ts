@@ -2,6 +2,10 @@
 //
 // Each broker withholds the records of its own replicas, also as a follower. After a restart, it begins at the start of the logs again.
 // The leader of partition 0 stores the outcome, which ends the barrier on all brokers. Without it, they release the records at the timeout.
+//
+// A *predecessor* had keys that another partition gets after the change. Each *round* asks how far the groups have read the predecessors,
+// and releases records accordingly (`rules/held-records.ts`). The outcome is *kept* if they have read all old records, and otherwise *given
+// up*.
 
 import { assert } from '../../../common/base/assert.ts';
 import {
@@ -97,7 +101,7 @@ export class TopicBarrier {
       this.release();
       return this.#storeOutcome(stage === 'timed-out' ? this.#obstacle : 'strict ordering was switched off');
     }
-    const mayEnd = this.#decides && stage === 'changed';
+    const mayEnd = this.#storesOutcome && stage === 'changed';
     // The high watermarks must be read before the predecessors are asked for their ends.
     const highWatermarks = this.#highWatermarksOfWithheld();
     const predecessors = this.#predecessorsOf((mayEnd ? this.#held : highWatermarks).keys());
@@ -138,7 +142,7 @@ export class TopicBarrier {
     return this.#state === 'closed';
   }
 
-  get #decides(): boolean {
+  get #storesOutcome(): boolean {
     return this.#topic.image.partitions[0]?.leader === this.#dependencies.brokerId;
   }
 
@@ -166,9 +170,9 @@ export class TopicBarrier {
     return this.#storeOutcome('');
   }
 
-  /** After a failure, the next round tries again. */
+  /** An empty `reason` means that the barrier was kept. After a failure, the next round tries again. */
   async #storeOutcome(reason: string): Promise<void> {
-    if (!this.#decides) return;
+    if (!this.#storesOutcome) return;
     const resource = { type: configResourceType.topic, name: this.#topic.name };
     const changes = [
       { name: outcomeConfig, operation: 'set' as const, value: outcomeText(this.barrier, reason) },

@@ -22,10 +22,10 @@ export async function findUnreadRecords(
 ): Promise<FindUnreadRecordsResponse> {
   // The copy of a partition may lack a record that is older than the withheld ones. So the end of its source counts.
   const copied = replicas.visibleTopicById(topicId);
-  const asked = copied !== undefined && followsSource(copied.image) ? copied.replicas : [];
+  const mirroredReplicas = copied !== undefined && followsSource(copied.image) ? copied.replicas : [];
   const wanted = new Set(positions.map(({ partition }) => partition));
   const endsOfSources = await Promise.all(
-    Array.from(asked, async (replica, index) =>
+    Array.from(mirroredReplicas, async (replica, index) =>
       replica?.leader && wanted.has(index) ? sourceEnds.of?.(replica.leader) : undefined,
     ),
   );
@@ -36,7 +36,7 @@ export async function findUnreadRecords(
     if (barrierStateOf(topic?.config.caudalOrderingBarrier)?.sinceMs !== barrierMs)
       return range({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
     const { log } = leader.stored;
-    const sourceEnd = asked.length > 0 ? endsOfSources[partition] : 0;
+    const sourceEnd = mirroredReplicas.length > 0 ? endsOfSources[partition] : 0;
     if (sourceEnd === undefined) return range({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
     const endOffset = Math.max(log.logEndOffset, sourceEnd);
     const from = Math.min(Math.max(offset, log.logStartOffset), log.logEndOffset);
@@ -62,6 +62,7 @@ export async function unreadRanges(
       // A partition that has left the metadata has no records.
       if (leader === undefined)
         return positions.forEach((_, index) => store(index, { firstOffset: 0, endOffset: 0 }));
+      // A broker of Apache Kafka or of an older release does not know the request.
       if (calls.lacksOwnApis(leader)) return;
       const request = { topicId, barrierMs, positions };
       const response = await calls.ask(leader, findUnreadRecordsApi, request, () =>

@@ -47,6 +47,7 @@ export const withFoldRules = (
     return foldedState(fold, leader.partition, { own, inherited });
   },
   hasLanes: (leader) => leader.topicImage.fold !== undefined,
+  // Recognizes the log of a removed partition, which has the same index as one that a growth has added since.
   leftoverOf(log, topic) {
     const { logEndOffset, epochs, partition } = log;
     if (logEndOffset < startOffsetOf(topic, partition)) return 'removed-partition';

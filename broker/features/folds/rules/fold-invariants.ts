@@ -34,6 +34,7 @@ export function assertFoldChange(before: Fold | undefined, after: Fold): void {
 
 function assertStart(last: Fold | undefined, { id, from, to }: Fold): void {
   assert(to < from && from % to === 0, 'a topic folds to a divisor of its partition count');
+  // The lane of a closed partition is the id of the fold plus its index (`producer-lanes.ts`).
   assert(last === undefined || id >= last.id + last.from, 'a new fold has new lanes');
 }
 

@@ -55,6 +55,7 @@ export class FoldWatch {
   ): SurveyFoldRequestPartition {
     const { phase, to, drainUntilMs } = this.#fold;
     const target = phase === 'drain' ? this.#reports.get(index % to) : undefined;
+    // True if the target has merged the keys. -1 means no deadline in `drainUntilMs`, and no limit in `bytesMax`.
     const isCopied = target?.isDone === true;
     if (drainUntilMs >= 0 && now >= drainUntilMs) return { index, bytesMax: 0, isCopied };
     const hasLimit =

@@ -149,6 +149,7 @@ function begun(
     { length: Math.max(from, last?.history.length ?? 0) },
     (_, index) => last?.history[index] ?? topicFoldIndexHistory(),
   );
+  // The generation counts the restores of this cluster, and each one gets a new range of ids.
   // A lost cluster may have folded after its last restore point. The objects of the targets then have batches in the lanes of that fold.
   const id = Math.max(last === undefined ? 0 : last.id + last.from, generationOf(image) * foldIdJump);
   const copies = configs.topicConfig(image, name).cleanupPolicy.includes('compact');
@@ -160,6 +161,7 @@ function begun(
  */
 function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold | ApiError {
   const { phase, from, to } = fold;
+  // The topic shows the requested count already.
   if (phase === 'undo' ? count === from : phase === 'gone' && count === to) return fold;
   if (phase === 'undo' || phase === 'gone' || (count !== to && count !== from))
     return foldRunningError(name, fold);
@@ -167,6 +169,7 @@ function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold |
     return fold.drainUntilMs === drainUntilMs && !fold.wantsUndo
       ? fold
       : { ...fold, drainUntilMs, wantsUndo: false };
+  // From here on, the request is an undo. In `prepare`, no partition is closed yet, so the fold just ends.
   if (phase === 'prepare') return { ...fold, phase: 'done' };
   if (fold.copies)
     return apiError('POLICY_VIOLATION', `The fold of the compacted topic ${name} cannot be undone.`);

@@ -60,6 +60,8 @@ export function foldedState(
   partition: number,
   { own, inherited }: FoldedProducer,
 ): ProducerEntry | undefined {
+  // Only a reopened partition has an `end`. With 100, its own batches below 100 come first, then the inherited ones, then its own from 100
+  // on.
   const end = fold.phase === 'undo' ? fold.ends[partition - fold.to] : undefined;
   // After a long fold, the target may have expired the producer. The state from before the fold is even older, so it is ignored.
   const resumeOffset = (fold.inherits ? undefined : end) ?? fold.history[partition]?.resumeOffset ?? -1;

@@ -29,10 +29,11 @@ export class CopyRouter {
   /** By address. */
   readonly #fetchers = new Map<string, SourceFetcher>();
   #copies: ReadonlySet<PartitionCopy> = new Set();
+  /** Two sets of connections to the same cluster: one for the fetchers, and one for all short requests. */
   #fetching: Cluster | undefined;
   #asking: Cluster | undefined;
   #brokers: readonly Endpoint[] = [];
-  #requests = 0;
+  #nextBroker = 0;
   #refreshAt = 0;
   #isClosed = false;
 
@@ -91,8 +92,8 @@ export class CopyRouter {
     try {
       const clusters = await this.#connect();
       // One broker with old metadata must neither hide a new leader, nor confirm a failure alone.
-      const asksNext = isRefresh || copies.some(({ problems }) => problems.isSuspicious);
-      const from = asksNext ? this.#brokers[this.#requests++ % this.#brokers.length] : undefined;
+      const asksNextBroker = isRefresh || copies.some(({ problems }) => problems.isSuspicious);
+      const from = asksNextBroker ? this.#brokers[this.#nextBroker++ % this.#brokers.length] : undefined;
       const names = [...new Set(copies.map(({ topic }) => topic.name))];
       const metadata = await clusters.asking.metadata(names, from && { from });
       this.#brokers = metadata.brokers.map(({ host, port }) => ({ host, port }));

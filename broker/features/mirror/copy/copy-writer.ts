@@ -87,6 +87,7 @@ export class CopyWriter implements AckWaiter {
     if (objects?.isTiered !== true || objects.pendingBytes < scarceUploadBytesMax) return false;
     // The marker of an open transaction is still to be copied, and the records after its start cannot be uploaded without it.
     if (this.#leader.lastStableOffset < this.#leader.highWatermark) return false;
+    // The copy now waits for the upload, so that must not wait for more records.
     objects.hurry(this.#leader.lastStableOffset);
     return true;
   }

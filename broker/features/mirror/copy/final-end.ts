@@ -2,6 +2,8 @@
 //
 // The high watermark of the source is no proof. A new leader may report an old one, and a record with acks=1 is acknowledged above it. But a
 // fetch is out of range only beyond the leader's whole log. So the leader fetches one offset after its own end.
+//
+// For example, the copy ends at 120. The end is proven if a fetch at 121 is out of range, and the source's latest offset is 120.
 
 import { latestTimestamp } from '../../../../client/offsets.ts';
 import { assert } from '../../../../common/base/assert.ts';

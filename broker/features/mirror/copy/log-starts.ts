@@ -74,6 +74,7 @@ export async function missingOffsets(
   const { cleanupPolicy, retentionBytes } = led.topic.config;
   const { size, remote, logStartOffset, localStartOffset } = led.leader.stored.log;
   const remoteBytes = logStartOffset < localStartOffset ? remote?.estimates?.bytesFrom(logStartOffset) : 0;
+  // A log that has reached `retention.bytes` would not keep the records below its start, so those are not missing.
   const isFull =
     cleanupPolicy.includes('delete') && retentionBytes >= 0 && size + (remoteBytes ?? 0) >= retentionBytes;
   const absent = absentOffsets(context, led);

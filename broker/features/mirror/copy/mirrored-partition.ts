@@ -160,6 +160,7 @@ export class MirroredPartition {
     const missingOffsets = this.#missing.count;
     // Figures get old without a problem too, for example while a quota of the source cluster empties its responses.
     const isAnswered = this.isActive && problem === undefined && now - progress.answeredAt < silenceMsMax;
+    // Otherwise the report has -1 for the source's end, which blocks a promotion.
     const knowsSource = isAnswered && missingOffsets !== undefined;
     const shown = knowsSource ? (this.#missing.problem ?? writer.startProblem) : problem;
     const { highWatermark } = leader;

@@ -126,6 +126,8 @@ export class NewBatches {
     const epoch = origin.isConverted ? -1 : batchLeaderEpoch(batches, 0);
     const baseOffset = batchBaseOffset(batches, 0);
     if (epoch !== (history.lastEpoch ?? -1)) unmarked.onNewEpoch(writer.end);
+    // The size of the batches before the first one that needs a question. That one is not appended now, and comes again with the next
+    // fetch.
     const clear = this.#mayLackMarkers(link) ? unmarked.clearBytes(batches, origin) : batches.length;
     const isTaken = clear === 0 || (await intake.take(batches.subarray(0, clear), origin));
     if (writer.end > baseOffset) {
@@ -159,6 +161,7 @@ export class NewBatches {
     const offset = batchBaseOffset(batch, 0);
     if (marker === undefined && offset >= lastStableOffset) return false;
     const isCommitted = await isCommittedAt(link, open.producerId, open.lastOffset);
+    // The outcome of the producer's next marker: this batch is that marker, or belongs to the transaction that it ends.
     const commitsNext =
       marker === undefined ? await isCommittedAt(link, open.producerId, offset) : marker.kind === 'commit';
     const failure = unmarked.onOutcomes(open, isCommitted, commitsNext);

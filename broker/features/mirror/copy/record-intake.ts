@@ -2,6 +2,9 @@
 //
 // - Offsets below the source's start are *lost*: its retention has overtaken the copy. `LostOffsets` decides when they may be skipped.
 // - Other offsets without records are a *hole* of compaction. `judgeHole` decides whether that is harmless.
+//
+// For example, the copy ends at 100, the source begins at 150, and its first batch is at 170. The offsets 100 to 149 are lost, and 150 to
+// 169 are a hole. The *replacements* of a hole are the later records for which compaction has removed those in it.
 
 import type { ApiError } from '../../../../client/errors.ts';
 import { assert } from '../../../../common/base/assert.ts';
@@ -119,6 +122,7 @@ export class RecordIntake {
   async take(batches: Uint8Array, origin: RecordOrigin): Promise<boolean> {
     const { writer, leader, progress } = this.#options;
     const hasRecordsOfSource = (this.lastBatch?.lastOffset ?? -1) >= origin.startOffset;
+    // No copied record stays, and no transaction is open. So the copy needs no tombstone or marker that the source has removed so far.
     if (!hasRecordsOfSource && leader.stored.log.producers.transactions.firstOpen === undefined) {
       this.#lag.onFirstRecords(origin.askedAt);
       this.#firstOrigin = origin;
@@ -158,6 +162,7 @@ export class RecordIntake {
 
   #onAppended(run: Uint8Array): void {
     let lastAt = -1;
+    // A direct batch is one that a client has written to the source cluster itself, and no mirror has forwarded.
     let lastDirectAt = -1;
     for (let at = 0; at < run.length; at += batchBytes(run, at)) {
       if (batchRecordsCount(run, at) === 0) continue;

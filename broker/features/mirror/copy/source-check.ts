@@ -1,5 +1,8 @@
 // The checks of a source partition that need more than the answer to a fetch. Most of them ask whether the source still has the history of
 // its copy. They reject with CopyFailedError, KafkaClientError, DiskError and CorruptLogError.
+//
+// *Replacements* are records for which compaction has removed older ones of their keys. They are below `compactionEnd`, which may be beyond
+// the end of the copy. An *empty end* is a range without records up to the source's high watermark (`../rules/copy/empty-answers.ts`).
 
 import { recordBytesLength } from '../../../../common/protocol/writer.ts';
 import { CopyFailedError } from '../rules/copy/copy-problems.ts';
@@ -39,6 +42,7 @@ async function hasCheckedLog(
   return epochEnd?.epoch === checkedLeaderEpoch && epochEnd.endOffset >= end;
 }
 
+/** Resolves if the source still has the history of the copy. It asks for the leader epochs first, and then compares records. */
 export async function checkRecords(
   context: CopyContext,
   copy: CheckedCopy,

@@ -180,6 +180,7 @@ export class SourceFetcher {
     if (rateWaitMs > 0) return this.#wait.sleep(rateWaitMs);
     if (load.areFollowersBehind) await this.#wait.untilWoken(localWaitMs);
     let wanted = this.#wanted();
+    // Some partitions are left out, and the others have nothing to fetch. The source would answer at once, so the fetcher waits itself.
     if (wanted.size < this.#copies.size && !this.#hasBacklog(wanted)) {
       await this.#wait.untilWoken(localWaitMs);
       wanted = this.#wanted();
@@ -258,6 +259,7 @@ export class SourceFetcher {
     let receivedBytes = 0;
     for (const { records } of answers.values()) receivedBytes += recordBytesLength(records);
     const hadRoom = receivedBytes < maxBytes / 2;
+    // These answers move the start of a compacted partition, and do not say whether a fold has caused that. The source is asked.
     const unexplained: LayoutWatch[] = [];
     for (const [{ place }, partition] of answers) {
       const layout = this.#copies.get(place)?.layout;

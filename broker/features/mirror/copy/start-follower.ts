@@ -1,7 +1,8 @@
 // Moves the start of a mirrored log to that of its source partition, as far as the records are committed.
 //
-// Each disk keeps the records that the move removes. Those in the bucket get a note first (`start-notes.ts`). While the bucket
-// fails, the start passes only records that the leader's disk has, or that retention has expired.
+// Each disk keeps the records that the move removes. For those in the bucket, a *note* is written there first, so that their objects are
+// kept too (`start-notes.ts`). While the bucket fails, the start passes only records that the leader's disk has, or that retention has
+// expired.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';

@@ -2,6 +2,14 @@
 //
 // In a failback, the source cluster tells the offset of its reset marker. That is only an upper limit. Either cluster may have lost records
 // since, so the search compares the records below it. It compares the starts of the two logs too.
+//
+// For example, this cluster has failed with a log up to 1,020, and the other one had copied it up to 1,000. The cut is 1,000. Other
+// results:
+//
+//   lacksRecords     The source has older records that this log lacks, although retention would keep them.
+//   copiesAgain      The records below the cut cannot stay, so the whole log is copied again.
+//   retainedOffset   The first local record that the source has deleted, although retention would keep it; or -1.
+//   returnOffset     For a cut in the bucket: the start of the aborted transactions that span the cut, or else the cut. Otherwise -1.
 
 import type { Cluster } from '../../../../client/cluster.ts';
 import { latestTimestamp } from '../../../../client/offsets.ts';
@@ -53,6 +61,7 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
   }
   const known = {
     sourceTopicId: route.topicId,
+    // The list is the same for the whole topic, so only partition 0 reports it.
     sourceLeaderEpochs: index === 0 ? route.partitions.map(({ leaderEpoch }) => leaderEpoch) : [],
     isCopiedAtSource: copyAtSource?.sourceTopicId === topic.id,
     startOffset: wholeFrom(context, searched),

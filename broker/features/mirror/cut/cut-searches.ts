@@ -158,7 +158,7 @@ export class CutSearches {
           if (leader === undefined) return [];
           const cut = plan.resultOf(topic, leader);
           if (cut === undefined) return [];
-          // Only the releases after 0.2.0 store layouts.
+          // `storesLayouts` serves as a version here: only a controller of a release after 0.2.0 sets it.
           return storesLayouts || !mayEmptyFollower(topic, leader) ? cut : forOldController(cut, topic.name);
         }),
       );

@@ -26,6 +26,7 @@ export interface FailbackQuestion {
   readonly mayDeleteAcls: boolean;
 }
 
+/** A plan that names no revoked ACLs, so the failback may delete none. */
 const unlisted = (...notes: string[]): AccessPlan => ({ notes, listsRevokedAcls: false });
 
 /** The request of the plan waits meanwhile. */

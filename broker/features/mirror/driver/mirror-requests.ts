@@ -82,6 +82,8 @@ export class MirrorRequests {
     if (!hasSettings && image.features.has(mirrorVersion)) return passed;
     const now = ports.clock.wall();
     const reports = new MirrorReports([]);
+    // A trial of the controller's decision on this broker's metadata. Its records are dropped, so the offset and the reports are
+    // placeholders.
     const order = {
       image,
       configs,

@@ -78,6 +78,7 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
     if (mirror === undefined) return;
     const { source, rounds, waiting, finals } = mirror;
     if (rounds.problem !== undefined) answer.problems.push({ ...rounds.problem, topic: '' });
+    // No promotion waits for final offsets.
     if (finalOffsetsAttempt < 0) {
       const reports = [...rounds.reports(), ...waiting.reports()];
       answer.groups = [...new Map(reports.map((report) => [report.groupId, report])).values()];
@@ -123,7 +124,7 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
     for (const { source, waiting, finals } of this.#mirrors.values()) {
       waiting.forgetIdle();
       for (const [attempt, final] of finals) if (final.topics().size === 0) finals.delete(attempt);
-      // No client may ever ask a standby for a coordinator.
+      // The first request for a coordinator usually creates this topic. A standby may never get one, but must store the copied offsets.
       if (!image().topics.visibleByName.has(offsetsTopicName) && source.topics().size > 0)
         void internalTopics.ensure(offsetsTopic);
     }

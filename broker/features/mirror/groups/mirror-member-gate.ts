@@ -60,6 +60,7 @@ export class MirrorMemberGate implements MemberGate {
     const subscriptions = protocols.map(({ metadata }) => topicsInSubscription(metadata));
     if (protocolType === consumerProtocolType && !subscriptions.includes(undefined))
       return this.#check(groupId, () => subscriptions.flatMap((names) => names ?? []));
+    // The topics of this member are unknown, as in Connect. It is judged only while its group has no members here.
     if ((this.#groups.machineOf(groupId)?.anyGroup(groupId)?.members.size ?? 0) > 0) return undefined;
     return this.#askIfAnyIsMirrored(groupId);
   }

@@ -26,6 +26,7 @@ export interface CopierDependencies extends LocalEndDependencies {
   readonly groups: Pick<CoordinatorHost, 'machineOf'>;
 }
 
+/** The groups and topics of one call of `copyGroups`. */
 export interface CopyOrder extends ReadOptions {
   readonly questions: readonly GroupQuestion[];
   /** The topics whose offsets are copied, by name. */
@@ -34,7 +35,7 @@ export interface CopyOrder extends ReadOptions {
 
 export interface GroupCopy {
   readonly sourceMembers: number;
-  /** Those of the ordered topics in which the group has offsets in the source cluster. */
+  /** Those of `CopyOrder.topics` in which the group has offsets in the source cluster. */
   readonly topics: readonly string[];
   readonly hasChanged: boolean;
   readonly unreached: readonly UnreachedOffset[];
@@ -110,7 +111,7 @@ interface CopyFacts {
   readonly found: readonly FoundOffset[];
 }
 
-/** Returns the offsets of a group that belong to the ordered topics. An offset beyond a cut goes back to the cut. */
+/** Returns the offsets of a group that belong to `order.topics`. An offset beyond a cut goes back to the cut. */
 function offsetsOfOrder(
   { image }: CopierDependencies,
   { order, endOf }: Pick<CopyFacts, 'order' | 'endOf'>,

@@ -119,6 +119,7 @@ export class OffsetStore {
     const wanted = offsets.filter(({ topicId }) =>
       takesCopy(topics, { ...image().topics.visibleById.get(topicId), topicId }),
     );
+    // In this cluster, the id belongs to a group that is no share group.
     const hasOtherType = machine?.anyGroup(groupId) !== machine?.shareGroup(groupId);
     if (wanted.length === 0 || hasOtherType || !hasShareGroups(image().features))
       return { hasChanged: false, capped: [] };
@@ -160,7 +161,7 @@ export class OffsetStore {
   }
 }
 
-/** Invariant 4 of mirrors, for the records that the coordinator is about to write. */
+/** Checks the records that the coordinator is about to write: no offset is beyond the local end, or replaces a local commit. */
 function assertSafeCopy(
   { view }: GroupMachine,
   offsets: readonly OffsetToCopy[],

@@ -25,6 +25,7 @@ export interface OffsetInCopy {
   readonly offset: number;
 }
 
+/** A question that the source's leader must still answer: where does this epoch end? */
 interface OpenProof {
   readonly topic: string;
   readonly leader: PartitionRoute;

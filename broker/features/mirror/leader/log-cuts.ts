@@ -1,6 +1,8 @@
 // Applies the cuts of a mirror (a failback or a recovery) to the log of a replica. The metadata keeps each cut with the leader epoch that
 // began with it. A replica takes no role in that epoch or a later one before it has cut its log. So a log that has reached the epoch was cut
 // already, and its records from the offset on were copied afterwards.
+//
+// For example, a cut has offset 100 and epoch 8. A log that ends at 120 in epoch 7 is cut to 100. One that ends at 120 in epoch 8 stays.
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import { isMirrored } from '../../../core/metadata/feature-records/topic-mirror.ts';
@@ -17,7 +19,7 @@ const retryMs = 1_000;
 
 /**
  * Returns the offset from which the replica must remove its records. Undefined if it keeps them all. `cutInEpoch` is the leader epoch in
- * which this process has last cut the log, or -1.
+ * which this process has last cut the log, or -1. With Infinity, a log without epochs has no due cut.
  */
 function dueCut(
   { stored: { log } }: RuledReplica,
@@ -55,6 +57,7 @@ export const cutEmptiesLog = (stored: StoredPartition, offset: number): boolean 
 /** Rejects with DiskError and CorruptLogError. */
 async function cutLog(store: LogStore, stored: StoredPartition, offset: Offset): Promise<void> {
   const end = isCompactedBeyond(stored, offset) ? Math.min(offset, stored.log.localStartOffset) : offset;
+  // The records from `offset` on go because of the cut. Any below it go only in order to be copied again.
   await store.truncator.truncate(stored, end as Offset, [
     { reason: 'mirror-recopy' },
     { reason: 'mirror-cut', from: offset },

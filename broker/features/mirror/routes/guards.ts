@@ -9,7 +9,10 @@ import { mirrorMemoryConfig } from '../../../../common/protocol/operator-memory.
 import type { Guard } from '../../../server/access/guard.ts';
 import type { Guards } from '../../../server/access/guard-catalog.ts';
 
-/** The operator removes the settings that its memory names, and restores an `acls.include` of its spec. So these act also after an empty one. */
+/**
+ * These need the right also beside an empty `acls.include`, because the Kubernetes operator may turn the copy of ACLs on again. It restores
+ * an `acls.include` of its spec, and removes the settings that `caudal.operator.memory` names.
+ */
 const lastingSettings = [mirrorMemoryConfig, 'acls.exclude'];
 
 /**
@@ -19,6 +22,7 @@ const lastingSettings = [mirrorMemoryConfig, 'acls.exclude'];
 function mayChangeAcls({ action, configs, deletesRevokedAcls }: AlterMirrorRequest): boolean {
   if (action !== 'create' && action !== 'alter') return deletesRevokedAcls;
   if (configs.some(({ name, value }) => lastingSettings.includes(name) && Boolean(value))) return true;
+  // An empty `acls.include` copies no ACLs.
   if (configs.some(({ name, value }) => name === 'acls.include' && value === '')) return false;
   return (
     action === 'create' || configs.some(({ name }) => !/^(caudal(?!\.source\.)|topics?|groups)\./.test(name))

@@ -1,6 +1,6 @@
 // The step of a pass that creates the selected topics of the source cluster here, and gives them the partitions of their sources.
 //
-// It lists the source's topics, and sorts them by `broker/features/mirror/rules/sync/topic-plan.ts`. Then it takes over an empty `_schemas`,
+// It lists the source's topics, and plans each with `broker/features/mirror/rules/sync/topic-plan.ts`. Then it takes over an empty `_schemas`,
 // follows the layouts of the topics that it has, and creates the missing ones. The controller plans each command again on its own state.
 
 import { ApiError } from '../../../../client/errors.ts';

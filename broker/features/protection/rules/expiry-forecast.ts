@@ -4,6 +4,9 @@
 // The backlog of a healthy group grows between two commits, and falls with each one. So growth alone means nothing. A group gets a forecast
 // only if its backlog has grown by more than a tolerance, and still grows. The tolerance follows from the falls that were seen and from
 // the room up to the limit. It is at most half of that room, so a group that stops is always warned in time.
+//
+// The *value* of a backlog is its age or its size, and each has a history of its own. A *fall* is the distance by which the value has
+// dropped below its peak. For example, a group that commits every 5 minutes has falls of 5 minutes, so its backlog may age by twice that.
 
 /** The records that a group has not read. */
 export interface BacklogSample {
@@ -79,6 +82,7 @@ class BacklogHistory {
     }
     this.#peak = Math.max(this.#peak, value);
     const belowPeak = this.#peak - value;
+    // The fall is larger than any before, or the backlog is back in the upper half of it. Both renew its memory.
     const isNewOrRepeated = belowPeak > this.#fall || belowPeak < this.#fall / 2;
     this.#fall = Math.max(this.#fall, belowPeak);
     if (isNewOrRepeated)
@@ -88,6 +92,7 @@ class BacklogHistory {
     if (this.#points.length > pointsMax) this.#thinOut(atMs);
   }
 
+  /** The time in which the backlog of a stopped group grows by this much. */
   #asMs(growth: number): number {
     return this.#stoppedRate > 0 ? growth / this.#stoppedRate : 0;
   }
@@ -108,11 +113,12 @@ class BacklogHistory {
     if (limit < 0) return Infinity;
     if (now.value >= limit) return 0;
     const grownSince = this.#grownSince(limit);
-    const base = grownSince ?? (isStopped || this.#isNewNear(limit) ? this.#recent() : undefined);
+    const base = grownSince ?? (isStopped || this.#isNewAndNearLimit(limit) ? this.#recent() : undefined);
     if (base === undefined) return Infinity;
     const elapsedMs = now.atMs - base.atMs;
     const showsSpeed = base.records > 0 && elapsedMs >= spanMsMin;
     const measured = showsSpeed ? (now.value - base.value) / elapsedMs : this.#stoppedRate;
+    // An age grows at most as fast as the clock, and exactly so for a group that counts as stopped.
     const ageGrowth = grownSince === undefined ? 1 : Math.min(1, measured);
     const growth = this.#measure === 'ageMs' ? ageGrowth : measured;
     const expiryMs = growth > 0 ? (limit - now.value) / growth : Infinity;
@@ -121,7 +127,8 @@ class BacklogHistory {
     return readRecords > 0 && (now.records * elapsedMs) / readRecords < expiryMs ? Infinity : expiryMs;
   }
 
-  #pause(limit: number, { value }: HistoryPoint): number {
+  /** The growth of the value during the longest pause that a group may take at this point. */
+  #pauseGrowth(limit: number, { value }: HistoryPoint): number {
     return Math.min(pauseShare * (limit - value), pauseMsMax * this.#stoppedRate);
   }
 
@@ -135,7 +142,7 @@ class BacklogHistory {
   #grownSince(limit: number): HistoryPoint | undefined {
     const now = this.#points.at(-1)!;
     const toleranceAt = (point: HistoryPoint): number =>
-      Math.min((limit - point.value) / 2, Math.max(2 * this.#fall, this.#pause(limit, point)));
+      Math.min((limit - point.value) / 2, Math.max(2 * this.#fall, this.#pauseGrowth(limit, point)));
     const lower = this.#points.filter(
       (point) => point.atMs < now.atMs && point.value < limit && now.value - point.value > toleranceAt(point),
     );
@@ -168,10 +175,10 @@ class BacklogHistory {
   }
 
   /** True if the history is too short for `#grownSince`, and has not shown that the group keeps up. */
-  #isNewNear(limit: number): boolean {
+  #isNewAndNearLimit(limit: number): boolean {
     const first = this.#points[0]!;
     const now = this.#points.at(-1)!;
-    const isNew = now.atMs - first.atMs <= 2 * this.#asMs(this.#pause(limit, first));
+    const isNew = now.atMs - first.atMs <= 2 * this.#asMs(this.#pauseGrowth(limit, first));
     // The growth of a slow group needs some time to exceed the fall of one commit.
     const isTooEarly = now.atMs - first.atMs < Math.min(4 * this.#asMs(this.#fall), 2 * spanMs);
     const keepsUp = !isTooEarly && now.value - first.value < 1.5 * this.#fall;

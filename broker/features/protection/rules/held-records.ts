@@ -4,6 +4,9 @@
 // ones. Each replica therefore takes marks at intervals. A mark has the high watermark of this partition, and the end offsets that its
 // predecessors had afterwards. The predecessors are the partitions from which it gets keys. A record below the mark can only follow records
 // below these ends. It is released when all groups have read them.
+//
+// For example, a topic grows from 2 to 4 partitions, so 0 is the predecessor of 2. Partition 2 has the high watermark 10, and then
+// partition 0 ends at 500. The offsets below 10 are released when all groups have reached 500 in partition 0.
 
 import { assert } from '../../../../common/base/assert.ts';
 

@@ -57,6 +57,7 @@ const areAtFinalEnd = (topics: readonly TopicOfMirror[], reports: MirrorReports)
 
 /** True when the topics have all partitions and records of the source cluster, so that no offset of a group can be beyond them. */
 const areRecordsComplete = (held: readonly TopicOfMirror[], reports: MirrorReports): boolean =>
+  // Both numbers are offsets in the metadata log: the last complete pass of the sync has begun after the phase `holding`.
   held.every(({ mirror }) => reports.syncedOffset >= mirror.attempt) && areAtFinalEnd(held, reports);
 
 /** Returns the attempt of the promotion whose groups may get their final offsets now, or -1. The next survey tells it to the coordinators. */
@@ -73,6 +74,7 @@ function isNews(topic: TopicOfMirror, report: SurveyMirrorResponsePartition, def
   const stored = topic.mirror.partitions[report.index];
   if (stored === undefined) return false;
   if (report.lostOffsets > stored.lostOffsets) return true;
+  // The list has one entry if the leader knows more of the source's history than the metadata, and none otherwise.
   const [history] = report.history;
   const mayWait = defersEpochs && history?.unmarkedTransactions.length === 0;
   if (history !== undefined && !mayWait && !isSameHistory(history, stored)) return true;

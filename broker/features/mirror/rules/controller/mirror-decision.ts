@@ -22,10 +22,12 @@ import type { ControllerView } from '../../../../core/controller/controller-view
 
 export type MirrorDecision = Decision<MetadataRecord, AlterMirrorResponse>;
 
+/** The metadata and the time at which a decision is made. */
 export interface MirrorMoment extends Pick<ControllerView, 'image' | 'nextOffset'> {
   readonly now: WallMs;
 }
 
+/** An AlterMirror request, with all that its decision may read. */
 export interface MirrorOrder extends MirrorMoment, Pick<ControllerView, 'configs' | 'rules'> {
   readonly request: AlterMirrorRequest;
   /** Ids of the nodes that may become the active controller. */

@@ -146,6 +146,7 @@ export function decideStart(order: MirrorOrder, mirror: MirrorImage): MirrorDeci
       'INVALID_CONFIG',
       `topics.exclude matches ${excluded}. Change it with \`caudal mirror alter\`.`,
     );
+  // A released topic has left the mirror, and was then deleted here. Only its name, and no pattern, lets the mirror create it again.
   const released = names.filter((name) => wasReleased(mirror, name));
   const records = [
     ...settingRecords(mirror.name, mirror.settings, settings),
@@ -174,6 +175,7 @@ function startRefusal({ image }: MirrorOrder, mirror: MirrorImage, name: string)
 function patternRefusal(item: string): MirrorDecision | undefined {
   const pattern = compiledPattern(item);
   if (typeof pattern === 'string') return refused('INVALID_REQUEST', pattern);
+  // The pattern must come out of a list unchanged: it has no comma that splits it, and does not swallow the next item.
   const isOneItem = listItems(`${item},next`)[0] === item;
   return isOneItem
     ? undefined

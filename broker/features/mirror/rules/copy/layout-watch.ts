@@ -4,6 +4,9 @@
 //   newer records in the target, and consumers could get the records of a key out of order.
 // - A closed partition of a compacted topic does not follow its source's start, because the copy of its target may still lack the keys.
 //   The controller empties it (`broker/features/mirror/rules/sync/layout-plan.ts`).
+//
+// The *mark* of an answer tells its layout in two rising numbers: `foldStamp` for the step of the last fold, and `barrierMs` for the start
+// of the order barrier (`common/protocol/mirror/copy-fetch.ts`).
 
 import type { FetchResponsePartition } from '../../../../../common/protocol/generated/fetch.ts';
 import { layoutIn, type LayoutMark } from '../../../../../common/protocol/mirror/copy-fetch.ts';

@@ -3,6 +3,9 @@
 //
 // The copy never waits for that write. So the metadata may lack the newest epoch, and an older release writes none. An epoch that is
 // outdated makes the source seem to have cut its log. The records then decide (`broker/features/mirror/copy/common-end.ts`).
+//
+// For example, the copy has epoch 7 from offset 500 to its end at 1,000. If epoch 7 ends at 1,000 or later in the source, the logs agree.
+// If it ends at 900, they are proven to agree below 900. If it ends at 400, the epoch before it is asked next.
 
 import type { LeaderEpoch, Offset } from '../../../../../common/base/brand.ts';
 import { agreementOf, type EpochEnd } from '../../../../../common/base/history/position.ts';

@@ -1,5 +1,8 @@
 // Decides whether the offset of a group in the source cluster means the same record here. It does not after the source has lost copied
 // records, or has created the topic again. The leader of the copy finds that too, but maybe later than the coordinator copies offsets.
+//
+// For example, the copy has the offsets up to 120 from the source's epoch 7. After an unclean election, that epoch ends at 100 there. A
+// committed offset of 90 means the same record in both clusters, but 110 has no such proof.
 
 import type { TopicId } from '../../../../../common/base/brand.ts';
 import { agreementOf, type EpochEnd, epochEndIn } from '../../../../../common/base/history/position.ts';

@@ -25,6 +25,7 @@ export function sourceEpochEnd(log: MirroredLogFacts, epoch: number): number | u
   const { epochs, logEndOffset, reset, mirrored } = log;
   // After a failback, the log still has the epochs in which this cluster led before. They have their true ends.
   if (epoch < 0 || epochs.some((start) => start.epoch === epoch)) return undefined;
+  // After the deletion of the mirror, only the reset marker in the log tells where the copied records end.
   if (mirrored === undefined) {
     const [first] = epochs;
     if (reset === undefined || first === undefined || epoch > first.epoch) return undefined;

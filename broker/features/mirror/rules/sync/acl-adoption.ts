@@ -79,6 +79,8 @@ export function* planAdoption(
     const isPlanned = isOfTopic && planned?.has(acl.resourceName) === true;
     if (isMadeBy(mirror, acl) || aclSelection(acl) !== true) continue;
     if (!isPlanned && isAboutOtherTopic(image, mirror, acl)) continue;
+    // Never adopted: ACLs that name no topic here, while the source still mirrors this cluster. Nor those of the cluster resource, if they
+    // are vital or the source has none.
     const isLocal =
       (isStillCopied && !hasTopic) ||
       (isOfCluster(acl) && (vitalOperations.includes(acl.operation) || !hasClusterAcls));

@@ -8,6 +8,13 @@
 //
 // The source tells only its last fold, but its history shows each partition that any fold has emptied. So a mirror that has missed whole
 // folds treats them as one, which closes all partitions from the first emptied one on.
+//
+// For example, the source has folded from 4 to 2 partitions, and its partitions 0 and 1 then ended at 900 and 700. Until the copy has these
+// offsets, the plan is `awaiting`: 2 and 3 have *ended* (`endedFrom` is 2), so they are not fetched but keep their records. Then it is
+// `settled`.
+//
+// `history[index].startOffset` is the end at which a fold has emptied a partition. The `foldStamp` rises when a fold begins, closes its
+// partitions, and has emptied or reopened them. In a fold, `cuts` are the join offsets, and `copies` means that it merges keys.
 
 import type { Fold } from '../../../../../common/protocol/fold.ts';
 import { topicFoldIndexHistory } from '../../../../../common/protocol/generated/record/topic-fold.ts';
@@ -120,13 +127,17 @@ function planFold(input: LayoutInput): LayoutPlan {
   const { topic, source, fold, reports, sourceEnds } = input;
   const count = source.leaderEpochs.length;
   const local = indicesBelow(topic.partitions.length).filter((index) => !isHidden(topic, fold, index));
+  // The copy has offsets beyond the end at which the source has emptied the partition.
   const isBeyond = (index: number): boolean =>
     reports[index]!.endOffset > (fold.history[index]?.startOffset ?? 0);
+  // The source has emptied these, and lists them again after a growth.
   const reopened = local.filter((index) => index < count && hasNewStart(topic, source, index));
+  // An earlier plan has stored which partitions have ended.
   const isDecided = local.some((index) => hasEnded(topic, index));
   if (!isDecided && reopened.some((index) => reports[index] === undefined)) return { kind: 'unknown' };
   // Release 0.2.0 stored no history. A partition that has records from after the fold has followed it long ago.
   const isFollowed = !isDecided && reopened.some(isBeyond);
+  // The first partition that has ended.
   const first = local.find(
     (index) => index >= count || hasEnded(topic, index) || (!isFollowed && reopened.includes(index)),
   );
@@ -165,8 +176,9 @@ function awaiting({ topic, fold, reports }: LayoutInput, endedFrom: number): Lay
   const from = topic.partitions.length;
   const to = Math.min(endedFrom, isDraining(fold) ? fold.to : Infinity);
   const { fold: last, mirror } = topic;
+  // True if the mirror has missed no fold: the id of a fold is at least that of the one before, plus its old partition count.
   const isNext = fold.id <= (last === undefined ? 0 : last.id + last.from);
-  // The records of a missed fold are below the source's cuts. But no record of any unknown fold is copied yet.
+  // The records of a missed fold are below the source's join offsets. But no record of any unknown fold is copied yet.
   const cuts = indicesBelow(to).map(
     (index) =>
       mirror.fold?.cuts[index] ??
@@ -240,6 +252,7 @@ function settled({ topic, source, fold, reports }: LayoutInput, emptied: readonl
 export function isPlausibleFold(fold: Fold, count: number, countMax: number): boolean {
   const { id, revision, phase, from, to, cuts, ends, history } = fold;
   const numbers = [id + 1, revision, ...cuts, ...ends, ...history.map(({ startOffset }) => startOffset)];
+  // `foldStampOf` multiplies the id by 3.
   if (!numbers.every((one) => Number.isSafeInteger(3 * one) && one >= 0)) return false;
   if (to < 1 || from <= to || history.length < from || history.length > countMax) return false;
   if (history[0]!.startOffset !== 0 || (isForwarding(fold) && cuts.length !== to)) return false;

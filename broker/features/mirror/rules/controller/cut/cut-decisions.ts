@@ -109,6 +109,7 @@ export function decideFence(order: MirrorOrder, mirror: MirrorImage): MirrorDeci
 const withCut = (cuts: readonly TopicMirrorRecordCut[], cut: TopicMirrorRecordCut): TopicMirrorRecordCut[] =>
   [...cuts.filter(({ offset }) => offset < cut.offset), cut].slice(-cutsMax);
 
+/** Stores each cut with a new leader epoch, and clears the failure of its partition. The replicas then cut their logs themselves. */
 function cutRecords(
   order: MirrorOrder,
   { topic, cuts, incomplete, returnOffsets, sourceLeaderEpochs }: TopicCuts,
@@ -197,6 +198,7 @@ export function decideCuts(order: MirrorOrder, mirror: MirrorImage): MirrorDecis
   if (deletion.response.errorCode !== errorCode.NONE) return deletion;
   const records = plan.topics.flatMap((topic) => (topic.isReplaced ? [] : cutRecords(order, topic)));
   const isFailback = plan.topics.some(({ topic }) => isFenced(topic));
+  // After a failback, the ACLs of this cluster follow the source too (`../../sync/acl-adoption.ts`).
   const note = adoptionNote(order.nextOffset, order.request.deletesRevokedAcls);
   const adoption = isFailback ? [mirrorNoteRecord(mirror.name, adoptsAclsNote, note)] : [];
   return accepted([...records, ...deletion.records, ...adoption], plan.fields);

@@ -1,4 +1,10 @@
 // Joins the cuts that the leaders have found to a plan, and refuses the topics that a mirror must not take.
+//
+// Each partition of the plan has one of three kinds:
+//
+//   cut          Loses its records from the cut on.
+//   copy-again   Loses all records, and is copied from the start of its source.
+//   replace      Its topic is deleted, and the mirror creates it again.
 
 import type { TopicId } from '../../../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../../../common/base/uuid.ts';
@@ -76,8 +82,8 @@ function hasOtherLayout(topic: TopicImage, found: readonly SurveyMirrorResponseC
   // A closed partition may be empty already, while the cut removes the copies of its keys.
   const hasMovedKeys = fold?.phase === 'gone' || (isForwarding(fold) && fold!.copies);
   const count = found[0]!.sourceLeaderEpochs.length;
-  const regains = fold !== undefined && count > partitions.length;
-  return count < partitions.length || hasMovedKeys || regains;
+  const growsAfterFold = fold !== undefined && count > partitions.length;
+  return count < partitions.length || hasMovedKeys || growsAfterFold;
 }
 
 function cutsOf(topic: TopicImage, found: readonly SurveyMirrorResponseCut[], recovers: boolean): TopicCuts {
@@ -159,6 +165,7 @@ export function planCuts(order: MirrorOrder, mirror: MirrorImage): CutPlan | Mir
       pending.push(name);
       continue;
     }
+    // A topic that only a pattern selects is not meant. If it is unrelated or has moved here, it gets a warning and blocks nothing.
     const isMeant = recovers || request.topics.includes(name) || isFenced(topic);
     const moved = isMeant ? undefined : movedHere(topic, found, mirror.name);
     const foreign = recovers ? undefined : (foreignness(topic, found) ?? moved);

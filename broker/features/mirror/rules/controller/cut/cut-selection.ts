@@ -17,6 +17,7 @@ export const isRecovery = ({ action }: AlterMirrorRequest): boolean =>
 const isFailback = ({ action }: AlterMirrorRequest): boolean =>
   action === 'plan-failback' || action === 'fence' || action === 'fail-back';
 
+/** True if a failback has ended the writes of clients to the topic, and has not cut it yet. */
 export const isFenced = ({ mirror }: TopicImage): boolean => mirror?.phase === 'cutting';
 
 const hasFailed = ({ mirror }: TopicOfMirror): boolean =>
