@@ -1,5 +1,8 @@
 // Moves folds through their phases, while this node is the active controller. For each topic that folds, it sends SurveyFold to the leaders
 // at intervals, and proposes the next step (`broker/features/folds/rules/fold-phases.ts`). A new controller starts each grace period again.
+//
+// The usual phases are `prepare` (store the join offsets), `fold` (close the partitions), `drain` (wait until they are empty), `gone` (hide
+// them) and `done`. `common/protocol/fold.ts` has the details. The timers also run on the other nodes, so a new controller simply goes on.
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import { type FoldFindings, nextFold } from './rules/fold-phases.ts';
@@ -25,9 +28,11 @@ const surveyMs = 1_000;
 
 export class FoldDriver {
   readonly #context: FoldContext;
+  /** Answers a survey without the network, if this broker is the leader. */
   readonly #surveyHere: (request: SurveyFoldRequest) => Promise<SurveyFoldResponse>;
   /** The topics that fold, with the timer of the next survey. */
   readonly #timers = new Map<TopicId, TimerHandle>();
+  /** The last reports of the leaders in each fold, and the starts of its grace periods. Only the active controller has them. */
   readonly #watches = new Map<TopicId, FoldWatch>();
 
   constructor(context: FoldContext, surveyHere: (request: SurveyFoldRequest) => Promise<SurveyFoldResponse>) {
@@ -85,6 +90,7 @@ export class FoldDriver {
     const responses = await Promise.all(
       Array.from(byLeader, ([leader, own]) => {
         const asked = own.map((index) => watch.questionFor(index, topic.config, wallNow));
+        // Each step raises `revision`. A leader that knows another revision reports nothing.
         const request = { topicId: topic.id, revision: fold.revision, partitions: asked };
         return calls.ask(leader, surveyFoldApi, request, this.#surveyHere);
       }),

@@ -1,4 +1,7 @@
-// The SchemaDirectory of a broker with a registry. It reads the view of `_schemas` on this broker.
+// Looks up schemas for the validation of produced records, in the view of `_schemas` on this broker. A record names its schema by a
+// *handle*: a numeric id, or a GUID.
+//
+// Lookups never wait. If a schema is unknown, the validation holds the batch back, calls `catchUp`, and asks again.
 
 import type { WholeSchema } from '../../../common/port/schema-checks.ts';
 import type { Timers } from '../../../common/port/timers.ts';
@@ -25,6 +28,7 @@ export class RegistryDirectory implements SchemaDirectory {
   /** The state is replaced when the view is rebuilt, for example after a restore. Its own revision then begins again. */
   #seen: { readonly state: RegistryState | undefined; readonly revision: number | undefined } | undefined;
   #revision = 0;
+  /** True once `catchUp` has completed the index of GUIDs, or has succeeded without a view to index. */
   #hasIndexedGuids = false;
 
   constructor(log: Pick<RegistryLog, 'localState' | 'catchUp'>, timers: Pick<Timers, 'budget'>) {
@@ -67,8 +71,10 @@ export class RegistryDirectory implements SchemaDirectory {
   }
 
   /**
-   * While GUIDs are missing, a GUID counts as unknown, so that its batch waits for `catchUp`. That holds only until the first catch-up:
-   * after it, an unknown GUID refuses the record.
+   * Older registries store no GUIDs. A lookup by GUID would compute all of them at once, and block the event loop. So this returns
+   * undefined, and the batch waits for `catchUp`, which computes them in slices.
+   * After the first catch-up, the state is always returned. Otherwise a valid GUID could stay unknown, and its record would be
+   * refused.
    */
   #stateFor(handle: SchemaHandle): RegistryState | undefined {
     const state = this.#log.localState();

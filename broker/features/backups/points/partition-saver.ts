@@ -76,6 +76,7 @@ export class PartitionSaver {
     const { log } = leader.stored;
     const { remoteLogCopyDisable, remoteStorageEnable } = topic.config;
     // A user keeps the records of an untiered topic out of restore points with `remote.log.copy.disable`.
+    // For a topic with records in the bucket, that setting only stops the uploads, so the topic is still saved.
     const isLeftOut = remoteLogCopyDisable && !remoteStorageEnable && !log.hasRemoteRecords;
     const wanted = log.logEndOffset;
     // `__transaction_state` is saved as empty. A restore aborts all open transactions itself, and a restored
@@ -99,6 +100,7 @@ export class PartitionSaver {
     const endOffset = files.at(-1)?.endOffset ?? filesOffset;
     const offsets = { startOffset, filesOffset, endOffset, cleanedOffset };
     const epochs = log.epochs.starts.filter((start) => start.startOffset <= endOffset);
+    // Only a restore fills `lostMarkers`, with the transaction markers that come after the restored records.
     return { topicId, index, timeMs: 0, isTiered, isLeftOut, ...offsets, epochs, files, lostMarkers: [] };
   }
 

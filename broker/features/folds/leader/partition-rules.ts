@@ -2,6 +2,8 @@
 //
 // - The batches of a producer move between a closed partition and its target. So a leader checks sequences against the state of both logs.
 // - A growth can add a removed partition again. It continues at its old end offset, in a later leader epoch.
+//
+// `usual` are the wrapped rules. `broker/host/replication/partition-rules.ts` defines each rule.
 
 import { firstLeaderEpochOf, startOffsetOf } from '../../../core/metadata/feature-records/fold.ts';
 import type { ProducerEntry } from '../../../core/partition/producer-state.ts';
@@ -46,6 +48,7 @@ export const withFoldRules = (
       fold.phase === 'done' ? undefined : inheritedProducers.of(leader, fold.id)?.get(producerId);
     return foldedState(fold, leader.partition, { own, inherited });
   },
+  // A target stores the batches of each closed partition in a lane of producer ids. A transaction needs a marker in each of its lanes.
   hasLanes: (leader) => leader.topicImage.fold !== undefined,
   // Recognizes the log of a removed partition, which has the same index as one that a growth has added since.
   leftoverOf(log, topic) {

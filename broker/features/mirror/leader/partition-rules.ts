@@ -2,7 +2,7 @@
 // deletion of the mirror.
 //
 // A mirrored topic may have folded too. These rules wrap those of folds: until the copy of a partition ends, the mirror decides alone on
-// its producers.
+// its producers. `usual` are the wrapped rules. `broker/host/replication/partition-rules.ts` defines each rule.
 
 import {
   isMirrored,
@@ -40,18 +40,23 @@ export function withMirrorRules(
   return {
     ...usual,
     reservation: (leader) => (belongsToMirror(leader) ? 'only its mirror writes to this topic' : undefined),
+    // Appends the reset marker again if an unclean election or a restore has removed it.
     prepareLog: (leader) => renewLostReset(replicas, leader),
     producer(leader, producerId) {
       if (!belongsToMirror(leader)) return usual.producer(leader, producerId);
       // While a mirror copies the partition, the real ids belong to the producers of its source cluster.
       return leader.stored.log.producers.get(forwardedProducerId(producerId));
     },
+    // After the end of the copy, a producer may retry a forwarded batch that the source had compacted. An acknowledgement could be
+    // false, and a second write could replace a newer value. So the producer gets a final error.
     unprovenRetry(leader, batch, verdict) {
       const { reset } = leader.stored.log.producers;
       const isPromoted = leader.topicImage.mirror?.phase === 'promoted';
       const producer = leader.producer(batch.producerId);
       return isUnprovenRetry(batch, { verdict, producer, reset, isPromoted }) ? unknownOutcome : undefined;
     },
+    // A consumer that comes from the source checks its position with an epoch of that cluster. That epoch ends with the copied
+    // records.
     foreignEpochEnd({ stored, topicImage, partition }, epoch) {
       const { epochs, logEndOffset, producers } = stored.log;
       const mirrored = topicImage.mirror?.partitions[partition];
@@ -61,7 +66,8 @@ export function withMirrorRules(
       reopensTransactions(loss, topicImage.mirror, partition),
     leftoverOf: (log, topic) =>
       usual.leftoverOf(log, topic) ?? (isOlderThanMirror(log, topic) ? 'deleted-topic' : undefined),
-    // A fold at the source may have ended the retention of a closed partition early.
+    // A fold at the source may have ended the retention of a closed partition early. With the reason `source-start`, its records
+    // become kept records, unless the retention of this cluster would delete them too.
     removedPartitionReason: (log, topic) =>
       isMirrored(topic) && !isCompacted(log.config)
         ? 'source-start'
@@ -69,9 +75,12 @@ export function withMirrorRules(
     // A mirrored partition has no retention of its own, and takes no DeleteRecords. So its start follows the source.
     followedStartReason: (topic, partition) =>
       isWritable(topic, partition) ? usual.followedStartReason(topic, partition) : 'source-start',
+    // A failback or a recovery truncates the log (a *cut*). A replica applies the cut before it leads or follows again. Until then,
+    // the next two rules hold back compaction and the local start.
     dueCut: (replica, topic) => cuts.dueWork(replica, topic),
     awaitsCut,
     localStartMax: (replica, topic) => cuts.localStartMax(replica, topic),
+    // Here this cluster is the source: tagged fields of Fetch tell a mirror the fold and the order barrier of the topic.
     layoutTags: (topic) => layouts.of(topic),
   };
 }

@@ -1,5 +1,7 @@
 // AlterMirror (key 1090), version 0. Creates, changes or deletes a mirror, or changes the phase of its topics. The response to `promote` and
 // `stop` says that they are decided. DescribeMirrors shows their end, and the transactions that they have aborted.
+//
+// A request passes two handlers: `afterMirrorCheck` on the broker that receives it, and then `alterMirrorRoute` on the active controller.
 
 import { clusterResourceName } from '../../../../common/protocol/acl-codes.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -18,10 +20,13 @@ export const alterMirrorRoute = (mirrorRequests: MirrorRequestsLoader): AnyRoute
   route(alterMirrorApi, {
     guard: alterMirrorGuard,
     quota: { kind: 'request' },
+    // Only a request that brings records for a log counts as a write.
     isWrite: false,
     handle: async (request, { access }) => {
+      // A failback also deletes the ACLs that were revoked in the source cluster, but only for a caller who may delete ACLs.
       const mayDeleteAcls = access?.allows('Alter', 'Cluster', clusterResourceName) ?? true;
       const requests = await mirrorRequests();
+      // This node is still starting.
       if (requests === undefined) return alterMirrorResponse({ errorCode: errorCode.NOT_CONTROLLER });
       return orRefusal(requests.alter(request, mayDeleteAcls), (code, errorMessage) =>
         alterMirrorResponse({ errorCode: code, errorMessage }),
@@ -30,7 +35,10 @@ export const alterMirrorRoute = (mirrorRequests: MirrorRequestsLoader): AnyRoute
     failure: (_, code) => alterMirrorResponse({ errorCode: code }),
   });
 
-/** The broker that receives a request checks its settings and tries the source cluster, and then passes it to `command`. */
+/**
+ * Wraps `command`, the route that passes AlterMirror to the active controller. The broker first checks the settings of the request,
+ * and tries the source cluster. The check either answers the request itself, or adds its warnings to the response.
+ */
 export const afterMirrorCheck = (command: AnyRoute, mirrorRequests: MirrorRequestsLoader): AnyRoute => ({
   ...command,
   handle: async (request, context) => {

@@ -1,5 +1,7 @@
 // The port of the schema registry in a broker process. It is bound before the broker starts, because clients ask the broker for its
 // number. Its TLS and logins are those of one Kafka listener, with the same settings, files and users.
+//
+// `open` binds the port. `serve` adds the security and the registry of the started broker, and only then are requests served.
 
 import { isIP } from 'node:net';
 
@@ -58,10 +60,12 @@ async function handshakeOf({ broker, log, listener }: SecuredBroker): Promise<Re
       const id = certificateIdIn(socket.getPeerX509Certificate()?.subjectAltName ?? '');
       return {
         user,
+        // A certificate may have an id among its alternative names. It is revoked when the setting no longer lists that id.
         isRevoked: () => id !== undefined && !broker.config.sslClientCertificateIds.includes(id),
       };
     },
     onFailure: (fields, error) => {
+      // A lost connection, such as that of a TCP probe, is no problem of TLS.
       if (!isLost(error)) log.warn('TLS handshake failed', { ...fields, listener: registryListenerName });
     },
   });
@@ -82,6 +86,7 @@ async function loginsOf({
     settings: listener.settings(),
     records: () => broker.metadata.image().keyed,
     clusterId: () => broker.storage.identity.clusterId,
+    // Only the listener of a controller must accept logins before it has the users from the metadata.
     precedesMetadata: false,
   });
 }
@@ -146,6 +151,7 @@ export class RegistryEndpoint {
     const bounds = boundsOf(() => broker.config);
     const security: RegistrySecurity = {
       handshake: await handshakeOf(secured),
+      // With `ssl.transition`, a TLS listener also accepts plaintext, so that clients can move to TLS one by one.
       allowsPlaintext: () => !usesTls(listener.protocol) || transitionOf(listener.settings()) !== 'off',
       logins: await loginsOf(secured),
       allowsHost: isLocal && listener.protocol === 'PLAINTEXT' ? localHostRule(this.#loaded) : () => true,

@@ -24,7 +24,10 @@ export const latestVersion = -1;
 /** The body of a registration, a lookup or a check. Its text is empty if the request only changes metadata or rules. */
 export interface SchemaProposal extends SchemaContent {
   readonly id: number | undefined;
-  /** A number, or `latestVersion` for the next one. */
+  /**
+   * The version that a registration asks for. Undefined if the body has none, or 0: any version with this schema then matches. With
+   * `latestVersion`, only the latest version matches, and otherwise the schema gets the next one.
+   */
   readonly version: number | undefined;
 }
 
@@ -75,8 +78,10 @@ const oneOf = <Name extends string>(names: readonly Name[], value: unknown): Nam
   typeof value === 'string' ? names.find((name) => name === value.toUpperCase()) : undefined;
 
 /**
- * Programs send the whole response of `GET /schemas/ids/ID` back, under any subject. Its version tells where the schema was found, and
- * asks for nothing. The response for a live version differs from it by `id` and by `"deleted": false`.
+ * Removes `version` from a body that is a response of `GET /schemas/ids/ID`. Programs send that whole response back, under any
+ * subject. Its `version` only tells where the schema was found, and must not count as a request for that version.
+ * That response has `guid` and `subject`, but never `id` or `"deleted": false`. A body with one of these two keeps its version, for
+ * example a response of `GET /subjects/SUBJECT/versions/VERSION`.
  */
 export function withoutFetchedVersion(body: unknown): unknown {
   if (!isJsonFields(body)) return body;

@@ -1,4 +1,10 @@
-// The meaning of a topic's settings for its keys and its values. Both are called fields here.
+// Turns the settings of a topic into the rules for the schema validation of its keys and its values. Both are called *fields* here.
+//
+// The schema of a field must belong to a subject, whose name depends on a strategy. For a value of the type `shop.Order` in `orders`:
+//
+//   TopicNameStrategy         orders-value
+//   RecordNameStrategy        shop.Order
+//   TopicRecordNameStrategy   orders-shop.Order
 
 import type { ValidationAction } from '../../../../common/admin-api/validation-report.ts';
 import type { TopicConfig } from '../../../core/config/config-tables.ts';
@@ -43,18 +49,24 @@ export function fieldRulesOf(topic: string, config: TopicConfig): FieldRules[] {
   const rules: FieldRules[] = [];
   if (config.confluentKeySchemaValidation)
     rules.push(rulesOf('key', config.confluentKeySubjectNameStrategy, 'refused'));
+  // A value cannot be decoded without its schema. So `caudal.schema.content` checks the ids of values even if it is the only setting.
   const onWrongValueId = config.confluentValueSchemaValidation ? 'refused' : onWrongContent;
   if (onWrongValueId !== undefined)
     rules.push(rulesOf('value', config.confluentValueSubjectNameStrategy, onWrongValueId));
   return rules;
 }
 
-/** The broker does not know which record types a topic has. So each subject counts that could be the name of one: it has no hyphen. */
+/**
+ * True if the topic refuses wrong ids, and its records may use `subject`. A topic with records then protects that subject from
+ * permanent deletion.
+ * The broker does not know which record types a topic has. So with `appendsRecordName`, each possible name of a type counts.
+ */
 export function enforcesSubject(
   { onWrongId, subject: start, appendsRecordName }: FieldRules,
   subject: string,
 ): boolean {
   if (onWrongId !== 'refused' || !subject.startsWith(start)) return false;
   if (!appendsRecordName) return subject === start;
+  // A colon belongs to another context, a hyphen to another topic, and `key` or `value` to TopicNameStrategy.
   return !/[:-]|^(key|value)$/.test(subject.slice(start.length));
 }

@@ -47,7 +47,10 @@ export function stepsAfterGroups(all: readonly WantedPartition[]): WantedPartiti
   return [others.filter(isClosedByFold), open.filter((one) => !isOfSchemas(one)), open.filter(isOfSchemas)];
 }
 
-/** True if the partition was removed or emptied by a mirror, or another fold of its topic has begun. */
+/**
+ * True if the partition has changed during the save: it was removed, a mirror has emptied it, or another fold of its topic has begun.
+ * Its records may no longer fit the saved metadata, so the caller repeats the steps 2 to 4.
+ */
 export function isOutdated({ topic, index }: WantedPartition, { topics }: MetadataImage): boolean {
   const now = storedTopic(topics, topic.id);
   if (now?.partitions[index] === undefined || now.fold?.id !== topic.fold?.id) return true;
@@ -59,8 +62,8 @@ const savedRecordsOf = (image: MetadataImage): RestorePoint['metadata'] =>
   [...imageRecords(image)].filter(isAboutCluster).map(withoutMirrorSecret);
 
 /**
- * The entry of a partition that was never saved. It is marked as tiered, so that a restore looks for objects that
- * continue it.
+ * The entry of a partition that was never saved. It counts as failed, because its `timeMs` of 0 is older than that of the point. It is
+ * marked as tiered, so that a restore looks for objects that continue it.
  */
 function nothingSaved({ topic, topicId, index }: WantedPartition): SavedPartition {
   const start = startOffsetOf(topic, index);
@@ -82,7 +85,8 @@ export function surveyedPoint(
   saved: ReadonlyMap<string, SavedPartition>,
 ): RestorePoint {
   const surveyed = new Set(ofGroups.map(partitionKey));
-  // A topic of groups that was created after step 1 is saved as empty, and does not count as failed.
+  // A topic of groups that was created after step 1 is saved as empty, because its offsets could be ahead of the saved records.
+  // It gets the `timeMs` of the point, so it does not count as failed.
   const contentOf = (one: WantedPartition): SavedPartition =>
     isOfGroups(one) && !surveyed.has(partitionKey(one))
       ? { ...nothingSaved(one), isTiered: false, timeMs }
@@ -90,7 +94,7 @@ export function surveyedPoint(
   return { timeMs, metadata: savedRecordsOf(image), partitions: wantedPartitions(image).map(contentOf) };
 }
 
-/** A point with this metadata that has saved no partition. */
+/** A point with metadata, but without records. A cluster takes its bucket back with this point if all its own points were deleted. */
 export function emptyPointOf(present: MetadataImage, timeMs: number): RestorePoint {
   const image = withoutTopicRestores(present);
   return { timeMs, metadata: savedRecordsOf(image), partitions: wantedPartitions(image).map(nothingSaved) };

@@ -46,9 +46,15 @@ const missedHeartbeats = 4;
 /** A point of an owner without heartbeats may be this late, as after a change of its controller. */
 const lateMsMax = 120_000;
 
-/** True if the point may be that of an unrelated cluster, so that a person must confirm. `origin` is `caudal.remote.restore`. */
+/**
+ * True if the point may be that of an unrelated cluster, so that a person must confirm. The names are `caudal.remote.owner.name` of
+ * the two clusters, and are empty if it is not set. A writer without a name is never foreign.
+ * `origin`, the value of `caudal.remote.restore`, decides if the names are compared:
+ * - `auto`: always, because no person has chosen the point.
+ * - `latest` or a cluster id: only if this cluster has a name.
+ * - `CLUSTER@NUMBER`: never, because a person has chosen that point, and has seen its writer in the list.
+ */
 export function isForeignWriter(writerName: string, ownName: string, origin: string): boolean {
-  // A person who names the number of a point has seen its writer in the list.
   const checksName = origin === 'auto' || (ownName !== '' && !origin.includes('@'));
   return checksName && writerName !== '' && writerName !== ownName;
 }

@@ -24,7 +24,11 @@ export interface EpochVerdict {
   readonly isProven: boolean;
 }
 
-/** One answer of the source either ends the search, or names the end of the records for the next question. */
+/**
+ * One step of the search for the offset up to which both logs agree. The offsets from `start` to `end` are compared, and `asked` is
+ * the epoch of the last one. `epochEnd` is the source's answer to OffsetForLeaderEpoch for that epoch.
+ * A verdict ends the search. A number is the `end` of the next step, which asks about an earlier epoch.
+ */
 export function afterEpochEnd(
   asked: EpochStart,
   { start, end }: { readonly start: number; readonly end: number },
@@ -33,12 +37,14 @@ export function afterEpochEnd(
   if (epochEnd === undefined || epochEnd.endOffset < 0) return { offset: end, isProven: false };
   const agreement = agreementOf({ offset: end, leaderEpoch: asked.epoch }, { startOffset: start, epochEnd });
   if (agreement.kind === 'agrees') return { offset: end, isProven: true };
+  // The cut is exact if both logs have a record of the asked epoch just below it. Otherwise they may differ earlier too.
   const isExact = agreement.kind === 'cut' && agreement.isExact && agreement.offset > asked.startOffset;
   return isExact
     ? { offset: agreement.offset, isProven: true }
     : Math.min(epochEnd.endOffset, asked.startOffset);
 }
 
+/** An *unmarked* transaction is still open in the copy, because the source has ended it and lost its marker. */
 const textOf = (history: SurveyMirrorResponseHistory): string =>
   [
     history.checkedLeaderEpoch,
@@ -46,6 +52,7 @@ const textOf = (history: SurveyMirrorResponseHistory): string =>
     ...history.unmarkedTransactions.map(({ producerId, firstOffset }) => `${producerId}:${firstOffset}`),
   ].join();
 
+/** Compares the history that a leader knows with the one in the metadata. The leader reports its history only if they differ. */
 export const isSameHistory = (
   one: SurveyMirrorResponseHistory,
   other: SurveyMirrorResponseHistory,
@@ -85,7 +92,7 @@ export class SourceHistory {
 
   /**
    * True if elections cannot explain the source's leader epoch. A restore raises it by about 100,000, and a failback by more. It falls only
-   * if the partition was created again.
+   * if the partition was created again. After a jump, the source may have lost records, or have other records at the same offsets.
    */
   hasJumpedTo(leaderEpoch: number): boolean {
     if (leaderEpoch < 0) return false;
