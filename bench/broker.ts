@@ -1,4 +1,6 @@
 /** A running broker of either kind: creates topics for a regime, and connects admin clients. */
+import { setFeatureLevel } from '../client/admin/features.ts';
+import { ownClient } from '../test/support/own-client.ts';
 import type { Peer, PeerName } from '../test/support/peer.ts';
 import { AdminClient } from './admin-client.ts';
 
@@ -72,6 +74,11 @@ export class Broker {
 
   async deleteTopic(name: string): Promise<void> {
     await this.withClient((client) => client.deleteTopic(name));
+  }
+
+  async setFeatureLevel(name: string, level: number): Promise<void> {
+    const client = ownClient(this.peer.bootstrap);
+    await setFeatureLevel(client, { name, level, validateOnly: false }).finally(() => client.close());
   }
 
   async withClient<Result>(use: (client: AdminClient) => Promise<Result>): Promise<Result> {

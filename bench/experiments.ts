@@ -1,8 +1,12 @@
 /**
  * All experiments in the order of their run: first those on the shared, warmed-up brokers, then those with brokers of their own.
  */
+import { firstRead } from './costs/first-read.ts';
+import { writeCosts } from './costs/writes.ts';
 import type { Experiment } from './experiment.ts';
 import { neighbours } from './neighbours/rows.ts';
+import { unsyncedReplay } from './neighbours/unsynced-replay.ts';
+import type { Options } from './options.ts';
 import { brokerCount } from './rows/broker-count.ts';
 import { bucketReaders } from './rows/bucket-readers.ts';
 import { catchUp } from './rows/catch-up.ts';
@@ -28,13 +32,18 @@ import { restore } from './rows/restore.ts';
 import { shareGroups } from './rows/share.ts';
 import { start } from './rows/start.ts';
 import { tls } from './rows/tls.ts';
+import { volumeRows } from './volumes/rows.ts';
 
 export const experiments: readonly Experiment[] = [
   latency,
   durable,
   fetch,
+  writeCosts,
+  unsyncedReplay,
   perCoreOfOneBroker,
   start,
+  firstRead,
+  volumeRows,
   longTurns,
   groupRows,
   compaction,
@@ -58,3 +67,18 @@ export const experiments: readonly Experiment[] = [
   neighbours,
   tls,
 ].flat();
+
+/** Applies the options ROWS and ONLY. */
+export function selected(offered: readonly Experiment[], { rows, only }: Options): readonly Experiment[] {
+  const known = new Set(offered.flatMap(({ measures }) => measures.map(({ row }) => row)));
+  const unknown = [...(rows ?? [])].filter((row) => !known.has(row));
+  if (unknown.length > 0) {
+    throw new Error(`this comparison has no row ${unknown.join(', ')}; see docs/internals/benchmarks.md`);
+  }
+  const ofRows = offered.filter((experiment) =>
+    experiment.measures.some((measure) => rows === undefined || rows.has(measure.row)),
+  );
+  const unused = only?.find((word) => !ofRows.some(({ name }) => name.includes(word)));
+  if (unused !== undefined) throw new Error(`ONLY: no selected experiment has '${unused}' in its name`);
+  return ofRows.filter(({ name }) => only?.some((word) => name.includes(word)) ?? true);
+}

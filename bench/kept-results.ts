@@ -8,7 +8,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Measure } from './experiment.ts';
+import type { Experiment, Measure } from './experiment.ts';
 import { experiments } from './experiments.ts';
 import type { Options } from './options.ts';
 import type { ExperimentResult, MeasureResult } from './pair-runner.ts';
@@ -91,9 +91,7 @@ function withCurrentTexts(result: ExperimentResult): ExperimentResult {
   return { ...result, how, regime, results };
 }
 
-function missing(results: readonly ExperimentResult[]): string[] {
+function missing(results: readonly ExperimentResult[]): Experiment[] {
   const measured = new Set(results.map(({ name }) => name));
-  return experiments
-    .filter(({ name }) => !measured.has(name))
-    .map(({ name, measures }) => `${name} (row ${[...new Set(measures.map(({ row }) => row))].join(', ')})`);
+  return experiments.filter(({ name }) => !measured.has(name));
 }

@@ -9,8 +9,8 @@ import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { mustRun } from '../test/support/process.ts';
-import type { Experiment } from './experiment.ts';
-import { experiments } from './experiments.ts';
+import { compareBuilds } from './builds/compare.ts';
+import { experiments, selected } from './experiments.ts';
 import { figure, leadOf } from './figures.ts';
 import { isCommitted, keep, keptFiles, readKept, reportOf, scratchFolder } from './kept-results.ts';
 import { machineFacts } from './machine-facts.ts';
@@ -39,6 +39,7 @@ export async function runExperiments(
   const commit = (await mustRun('git', ['-C', here, 'rev-parse', '--short', 'HEAD'])).stdout
     .toString()
     .trim();
+  const runStartedAt = new Date().toISOString();
   const warm = (broker: Parameters<typeof warmUp>[0]): Promise<void> => warmUp(broker, options.warmSeconds);
   const theirs = new Side({ kind: options.sides.theirs, ours: false, warm });
   const ours = new Side({ kind: options.sides.ours, ours: true, warm });
@@ -48,7 +49,7 @@ export async function runExperiments(
   const stopShared = (): Promise<unknown> => Promise.all([theirs.stopShared(), ours.stopShared()]);
   const stopClusters = (): Promise<unknown> => Promise.all([theirs.stopCluster(), ours.stopCluster()]);
   try {
-    for (const experiment of selected(options)) {
+    for (const experiment of selected(experiments, options)) {
       if (!experiment.usesSharedBrokers) {
         await stopShared();
       }
@@ -65,6 +66,7 @@ export async function runExperiments(
           size,
           warmsFully,
           commit,
+          runStartedAt,
           progress: say,
         });
         measured.push(result);
@@ -82,20 +84,6 @@ export async function runExperiments(
     await stopClusters();
   }
   return { measured, failed };
-}
-
-function selected({ rows, only }: Options): readonly Experiment[] {
-  const known = new Set(experiments.flatMap(({ measures }) => measures.map(({ row }) => row)));
-  const unknown = [...(rows ?? [])].filter((row) => !known.has(row));
-  if (unknown.length > 0) {
-    throw new Error(`the benchmark has no row ${unknown.join(', ')}; see docs/internals/benchmarks.md`);
-  }
-  const ofRows = experiments.filter((experiment) =>
-    experiment.measures.some((measure) => rows === undefined || rows.has(measure.row)),
-  );
-  const unused = only?.find((word) => !ofRows.some(({ name }) => name.includes(word)));
-  if (unused !== undefined) throw new Error(`ONLY: no selected experiment has '${unused}' in its name`);
-  return ofRows.filter(({ name }) => only?.some((word) => name.includes(word)) ?? true);
 }
 
 function summary(result: ExperimentResult): string {
@@ -129,13 +117,7 @@ function workOnOwnDisk(): void {
   }
 }
 
-if (import.meta.main) {
-  const options = parseOptions(process.argv.slice(2), process.env);
-  workOnOwnDisk();
-  const { load } = await machineCounters();
-  if (load > busyLoad) {
-    progress(`the machine is busy (load ${load}): other processes distort the figures`);
-  }
+async function measureAndStore(options: Options): Promise<void> {
   const { failed } = await runExperiments(options, progress, await reporting(options));
   progress(`results are in ${keptFiles(options.sides).report}`);
   if (failed.length > 0) {
@@ -145,4 +127,15 @@ if (import.meta.main) {
   // The pages come last, because they are refused if a new figure contradicts their words. That must not fail an experiment.
   const kept = await readKept(options.sides);
   if (kept !== undefined && isCommitted(options.sides)) await writePages(kept);
+}
+
+if (import.meta.main) {
+  const options = parseOptions(process.argv.slice(2), process.env);
+  workOnOwnDisk();
+  const { load } = await machineCounters();
+  if (load > busyLoad) {
+    progress(`the machine is busy (load ${load}): other processes distort the figures`);
+  }
+  if (options.builds === undefined) await measureAndStore(options);
+  else if ((await compareBuilds(options.builds, options, console.log)).length > 0) process.exitCode = 1;
 }

@@ -8,10 +8,29 @@
  * - WARM=30: seconds of mixed load for a new long-lived broker. Each row then warms it up with its own load
  * - SHARE=1: factor for the number of groups, members, commits and restarts; less than 1 only for smoke tests
  * - SIDES=kafka,caudal: the brokers to compare, theirs first
+ *
+ * A comparison of two builds of Caudal has the defaults SECONDS=1 and WARM=2, and stores nothing:
+ * - BEFORE=../old: a built checkout that takes the place of Kafka
+ * - AFTER=../new: a built checkout; default: this one
+ * - BEFORE_SET='a=1 b=2', AFTER_SET: broker settings of one side
+ * - BEFORE_LEVELS=feature=1, AFTER_LEVELS: feature levels of one side
  */
 import type { PeerName } from '../test/support/peer.ts';
+import { root } from '../test/support/repository.ts';
+import type { SideBuild } from './side.ts';
+
+export interface BuildOptions extends Omit<SideBuild, 'program'> {
+  readonly checkout: string;
+}
+
+export interface ComparedBuilds {
+  readonly before: BuildOptions;
+  readonly after: BuildOptions;
+}
 
 export interface Options {
+  /** Undefined: the run compares `sides`. */
+  readonly builds?: ComparedBuilds;
   /** Undefined: all rows. */
   readonly rows?: ReadonlySet<number>;
   /** Undefined: all experiments of the rows. */
@@ -24,8 +43,10 @@ export interface Options {
   readonly sides: { readonly theirs: PeerName; readonly ours: PeerName };
 }
 
-const known = ['ROWS', 'ONLY', 'PAIRS', 'SECONDS', 'BYTES', 'WARM', 'SHARE', 'SIDES'] as const;
+const ofBuilds = ['BEFORE', 'AFTER', 'BEFORE_SET', 'AFTER_SET', 'BEFORE_LEVELS', 'AFTER_LEVELS'] as const;
+const known = ['ROWS', 'ONLY', 'PAIRS', 'SECONDS', 'BYTES', 'WARM', 'SHARE', 'SIDES', ...ofBuilds] as const;
 type Name = (typeof known)[number];
+const assignment = /^([^=]+)=(.*)$/;
 
 export function parseOptions(
   args: readonly string[],
@@ -39,7 +60,7 @@ export function parseOptions(
     }
   }
   for (const argument of args) {
-    const [name = '', value] = argument.split('=');
+    const [, name, value] = assignment.exec(argument) ?? [];
     const found = known.find((one) => one === name);
     if (found === undefined || value === undefined) {
       throw new Error(`'${argument}' is not an option; the options are ${known.join('=, ')}=`);
@@ -52,16 +73,41 @@ export function parseOptions(
   }
   const only = values.get('ONLY')?.split(',');
   const [theirs, ours] = (values.get('SIDES') ?? 'kafka,caudal').split(',');
+  const builds = buildsOf(values);
   return {
+    ...(builds === undefined ? {} : { builds }),
     ...(rows === undefined ? {} : { rows: new Set(rows) }),
     ...(only === undefined ? {} : { only }),
     pairs: positive('PAIRS', values.get('PAIRS') ?? '5'),
-    seconds: positive('SECONDS', values.get('SECONDS') ?? '3'),
+    seconds: positive('SECONDS', values.get('SECONDS') ?? (builds === undefined ? '3' : '1')),
     bytesMax: positive('BYTES', values.get('BYTES') ?? '1.5e9'),
-    warmSeconds: positive('WARM', values.get('WARM') ?? '30'),
+    warmSeconds: positive('WARM', values.get('WARM') ?? (builds === undefined ? '30' : '2')),
     share: Math.min(1, positive('SHARE', values.get('SHARE') ?? '1')),
     sides: { theirs: peerName(theirs), ours: peerName(ours) },
   };
+}
+
+function buildsOf(values: ReadonlyMap<Name, string>): ComparedBuilds | undefined {
+  if (!values.has('BEFORE')) {
+    const stray = ofBuilds.find((name) => values.has(name));
+    if (stray !== undefined) throw new Error(`${stray} needs BEFORE; BEFORE=. is this checkout`);
+    return undefined;
+  }
+  const assignments = (option: Name): Record<string, string> =>
+    Object.fromEntries(
+      (values.get(option)?.match(/\S+/g) ?? []).map((text) => {
+        const [, name, value] = assignment.exec(text) ?? [];
+        if (name === undefined || value === undefined)
+          throw new Error(`${option}: expected name=value, not ${text}`);
+        return [name, value];
+      }),
+    );
+  const build = (side: 'BEFORE' | 'AFTER'): BuildOptions => ({
+    checkout: values.get(side) ?? root,
+    settings: assignments(`${side}_SET`),
+    levels: assignments(`${side}_LEVELS`),
+  });
+  return { before: build('BEFORE'), after: build('AFTER') };
 }
 
 function positive(name: Name, text: string): number {

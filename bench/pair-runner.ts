@@ -9,7 +9,7 @@ import { processorName } from './machine-facts.ts';
 import { machineCounters } from './process-facts.ts';
 import type { Side } from './side.ts';
 import { hasStoppedImproving, type Spread, spreadOf } from './statistics.ts';
-import { clusterWarmUpRunsMin, warmUpRunsMax } from './warm-up.ts';
+import { brokerWarmUpRunsMin, clusterWarmUpRunsMin, warmUpRunsMax } from './warm-up.ts';
 
 export interface MeasureResult {
   readonly measure: Measure;
@@ -36,6 +36,8 @@ export interface ExperimentResult {
   readonly freeBytesBefore: number;
   readonly freeBytesAfter: number;
   readonly measuredAt: string;
+  /** The same for all results of one `make bench`. Old results lack it. */
+  readonly runStartedAt?: string;
   readonly processor: string;
   readonly commit: string;
 }
@@ -48,6 +50,7 @@ export interface PairOptions {
   /** False for a smoke test, which has one pair that is not counted. */
   readonly warmsFully: boolean;
   readonly commit: string;
+  readonly runStartedAt: string;
   readonly progress: (text: string) => void;
 }
 
@@ -99,12 +102,13 @@ export async function runPairs(experiment: Experiment, options: PairOptions): Pr
     freeBytesBefore: before.freeBytes,
     freeBytesAfter: after.freeBytes,
     measuredAt: new Date().toISOString(),
+    runStartedAt: options.runStartedAt,
     processor: processorName(),
     commit: options.commit,
   };
 }
 
-/** Repeats the load on long-lived brokers until Kafka's figure no longer improves, and returns the number of these pairs. */
+/** Repeats the load on long-lived brokers until Kafka's figure no longer improves, and returns the number of its runs. */
 async function runUncountedPairs(experiment: Experiment, options: PairOptions): Promise<number | undefined> {
   const {
     key,
@@ -120,12 +124,22 @@ async function runUncountedPairs(experiment: Experiment, options: PairOptions): 
     return undefined;
   }
   const figures: number[] = [];
-  const runsMin = experiment.usesSharedClusters === true ? clusterWarmUpRunsMin : 0;
+  const runsMinOfBroker = experiment.usesSharedBrokers ? brokerWarmUpRunsMin : 0;
+  const runsMin = experiment.usesSharedClusters === true ? clusterWarmUpRunsMin : runsMinOfBroker;
   while (figures.length < runsMin || !hasStoppedImproving(figures, isRate(unit) ? 'higher' : 'lower')) {
     if (figures.length === warmUpRunsMax) throw new Error(`Kafka still gets faster: ${figures.join(', ')}`);
-    figures.push((await onePair(experiment, options)).theirs.figures[key]!);
+    // V8 is warm much sooner, so the time goes to the JVM.
+    if (experiment.usesSharedBrokers && figures.length % 4 !== 3) {
+      const reading = await experiment.run(options.theirs, options.size);
+      await reading.cleanUp?.();
+      figures.push(reading.figures[key]!);
+    } else {
+      figures.push((await onePair(experiment, options)).theirs.figures[key]!);
+    }
   }
-  options.progress(`${experiment.name}: Kafka is warm after ${figures.map(Math.round).join(', ')} ${unit}`);
+  options.progress(
+    `${experiment.name}: Kafka is warm after ${figures.map((one) => Number(one.toPrecision(3))).join('; ')} ${unit}`,
+  );
   return figures.length;
 }
 

@@ -18,6 +18,44 @@ export async function peakResidentBytesOf(pid: number): Promise<number> {
   return kilobytes(await readFile(`/proc/${pid}/status`, 'utf8'), 'VmHWM') * 1024;
 }
 
+export interface ProcessCosts {
+  /** Of all threads. */
+  readonly cpuSeconds: number;
+  /** Of the main thread, which runs the event loop of Caudal. It has no meaning for a JVM. */
+  readonly loopSeconds: number;
+  /** Bytes of direct writes, and of pages that became dirty. */
+  readonly diskBytes: number;
+}
+
+/** Runs `work`, and returns the costs of these processes during that time. */
+export async function costsOf<Result>(
+  pids: readonly number[],
+  work: () => Promise<Result>,
+): Promise<ProcessCosts & { result: Result }> {
+  const soFar = async (): Promise<ProcessCosts> => ({
+    cpuSeconds: await sumOf(pids, cpuSeconds),
+    loopSeconds: await sumOf(pids, mainThreadSeconds),
+    diskBytes: await sumOf(pids, diskBytes),
+  });
+  const before = await soFar();
+  const result = await work();
+  const after = await soFar();
+  return {
+    result,
+    cpuSeconds: after.cpuSeconds - before.cpuSeconds,
+    loopSeconds: after.loopSeconds - before.loopSeconds,
+    diskBytes: after.diskBytes - before.diskBytes,
+  };
+}
+
+async function mainThreadSeconds(pid: number): Promise<number> {
+  return Number((await readFile(`/proc/${pid}/task/${pid}/schedstat`, 'utf8')).split(' ')[0]) / 1e9;
+}
+
+async function diskBytes(pid: number): Promise<number> {
+  return Number(/^write_bytes: (\d+)/m.exec(await readFile(`/proc/${pid}/io`, 'utf8'))?.[1]);
+}
+
 async function sumOf(pids: readonly number[], read: (pid: number) => Promise<number>): Promise<number> {
   const values = await Promise.all(pids.map(read));
   return values.reduce((total, value) => total + value, 0);

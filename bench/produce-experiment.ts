@@ -4,13 +4,18 @@
  */
 import type { Experiment, Measure } from './experiment.ts';
 import { type ProduceFigures, type ProduceLoad, produceLoad } from './load-tools.ts';
-import { cpuSecondsOf } from './process-facts.ts';
+import { costsOf, residentBytesOf } from './process-facts.ts';
 import type { Durability } from './broker.ts';
 import type { Side } from './side.ts';
 
 export interface BrokerCost {
   /** CPU seconds of the broker, or of all brokers of its cluster, per GB (10^9 bytes) sent over the wire. */
   readonly cpuSecondsPerGB: number;
+  /** The part of that time on the event loop. */
+  readonly loopSecondsPerGB: number;
+  readonly diskBytesPerByte: number;
+  /** At the end of the load. */
+  readonly residentMB: number;
   /** Average number of cores that they used. */
   readonly cores: number;
 }
@@ -43,11 +48,19 @@ export function produceExperiment(options: ProduceExperiment): Experiment {
       const broker = cluster?.first ?? (await side.shared());
       const pids = cluster?.pids ?? [broker.pid];
       const topic = await broker.createTopic({ partitions: load.partitions ?? 1, regime: regimeOf(side) });
-      const cpuBefore = await cpuSecondsOf(...pids);
-      const figures = await produceLoad(broker.port, { ...load, topic, seconds, maxBytes: bytesMax });
-      const cpuSeconds = (await cpuSecondsOf(...pids)) - cpuBefore;
+      const {
+        result: figures,
+        cpuSeconds,
+        loopSeconds,
+        diskBytes,
+      } = await costsOf(pids, () =>
+        produceLoad(broker.port, { ...load, topic, seconds, maxBytes: bytesMax }),
+      );
       const cost = {
         cpuSecondsPerGB: cpuSeconds / (figures.wireBytes / 1e9),
+        loopSecondsPerGB: loopSeconds / (figures.wireBytes / 1e9),
+        diskBytesPerByte: diskBytes / figures.wireBytes,
+        residentMB: (await residentBytesOf(...pids)) / 1e6,
         cores: cpuSeconds / figures.seconds,
       };
       return {

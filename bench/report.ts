@@ -2,14 +2,15 @@
  * Renders the results in docs/internals/benchmarks.md. Each experiment has one section, with its method, its figures and the reason for
  * a missed target. The other details of a run are only in bench/results.json.
  */
+import type { Experiment } from './experiment.ts';
 import { amountsOf, leadOf, markdownTable, pairFactorsOf, processorOf, quotientOf } from './figures.ts';
 import type { ExperimentResult, MeasureResult } from './pair-runner.ts';
 
 export interface Report {
   readonly results: readonly ExperimentResult[];
   readonly names: { readonly theirs: string; readonly ours: string };
-  /** Names of experiments without a result. */
-  readonly missing?: readonly string[];
+  /** Experiments without a result. */
+  readonly missing?: readonly Experiment[];
 }
 
 /** CPU share of the client from which the client, not the broker, limits the figure. */
@@ -21,19 +22,22 @@ const regimeWords: Readonly<Record<string, string>> = {
   'page cache (Kafka), durable (Caudal)': 'Only Caudal syncs to disk.',
 };
 
-export const rowsOf = ({ results }: ExperimentResult): number[] =>
-  [...new Set(results.map(({ measure }) => measure.row))].toSorted((a, b) => a - b);
+export function rowsOf(experiment: Experiment | ExperimentResult): number[] {
+  const measures =
+    'measures' in experiment ? experiment.measures : experiment.results.map(({ measure }) => measure);
+  return [...new Set(measures.map(({ row }) => row))].toSorted((a, b) => a - b);
+}
 
 export const isCompared = ({ results }: ExperimentResult): boolean =>
   results.some(({ theirs }) => theirs !== undefined);
 
-function titleOf(experiment: ExperimentResult): string {
+function titleOf(experiment: Experiment | ExperimentResult): string {
   const rows = rowsOf(experiment);
   return `${rows.length === 1 ? 'Row' : 'Rows'} ${rows.join(', ')}: ${experiment.name}`;
 }
 
 /** The anchor that GitHub gives to the section of this experiment. */
-export const anchorOf = (experiment: ExperimentResult): string =>
+export const anchorOf = (experiment: Experiment | ExperimentResult): string =>
   titleOf(experiment)
     .toLowerCase()
     .replaceAll(/[^\w -]/g, '')
@@ -49,8 +53,12 @@ export function renderReport({ results, names, missing = [] }: Report): string {
       `*${conditionsOf(experiment)}*`,
       ...reasonsOf(experiment),
     ]);
-  const notes = missing.length === 0 ? [] : [`Not measured: ${missing.join('; ')}.`];
-  return `${[...notes, ...sections].join('\n\n')}\n`;
+  const unmeasured = missing.flatMap((one) => [
+    `### ${titleOf(one)}`,
+    `**Method:** ${one.how}.`,
+    '*Not measured.*',
+  ]);
+  return `${[...sections, ...unmeasured].join('\n\n')}\n`;
 }
 
 function methodOf(experiment: ExperimentResult): string {

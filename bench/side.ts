@@ -4,7 +4,7 @@
  * Experiments use only this class, so the benchmark can be tested with the same kind of broker on both sides. Each side has at most
  * one long-lived, warmed-up broker, and one such cluster of three brokers. Experiments that need a new process start their own.
  */
-import { startCaudal } from '../test/support/caudal.ts';
+import { caudalCommand, startCaudal } from '../test/support/caudal.ts';
 import { CaudalCluster } from '../test/support/caudal-cluster.ts';
 import { KafkaCluster } from '../test/support/programs/kafka-cluster.ts';
 import { startKafka } from '../test/support/programs/kafka-peer.ts';
@@ -43,19 +43,37 @@ export interface BrokerOptions {
   readonly settings?: Readonly<Record<string, string>>;
   /** host:port of a further listener of a single broker. Its name is PLAINTEXT2. */
   readonly secondListener?: string;
+  /** The data folder of a single broker of Caudal. Default: a temporary one. */
+  readonly dataFolder?: string;
+}
+
+/** A build of Caudal in a comparison of two builds. */
+export interface SideBuild {
+  readonly program: readonly string[];
+  /** They override the settings of an experiment. */
+  readonly settings: Readonly<Record<string, string>>;
+  /** Feature levels by name. */
+  readonly levels: Readonly<Record<string, string>>;
 }
 
 export class Side {
   readonly kind: PeerName;
   /** True for Caudal's side: its figures are compared with the targets. */
   readonly ours: boolean;
+  readonly build: SideBuild | undefined;
   readonly #warm: (broker: Broker) => Promise<void>;
   #shared: Promise<Broker> | undefined;
   #cluster: Promise<BrokerCluster> | undefined;
 
-  constructor(options: { kind: PeerName; ours: boolean; warm: (broker: Broker) => Promise<void> }) {
+  constructor(options: {
+    kind: PeerName;
+    ours: boolean;
+    build?: SideBuild;
+    warm: (broker: Broker) => Promise<void>;
+  }) {
     this.kind = options.kind;
     this.ours = options.ours;
+    this.build = options.build;
     this.#warm = options.warm;
   }
 
@@ -76,15 +94,43 @@ export class Side {
   /** Starts a new broker with an empty data folder. The caller must remove it. */
   async fresh(options: BrokerOptions = {}): Promise<Broker> {
     const settings = this.#settings(options);
-    const { secondListener } = options;
+    const { secondListener, dataFolder } = options;
+    const args = secondListener === undefined ? [] : ['--listener', secondListener];
     const peer = await (this.kind === 'kafka'
       ? startKafka({ jvmFlags: kafkaJvmFlags, settings, secondListener })
-      : startCaudal({ settings, args: secondListener === undefined ? [] : ['--listener', secondListener] }));
-    return new Broker(this.kind, peer);
+      : startCaudal({
+          settings,
+          args,
+          program: this.#program,
+          ...(dataFolder === undefined ? {} : { dataFolder }),
+        }));
+    const broker = new Broker(this.kind, peer);
+    await this.#setLevels(broker, peer);
+    return broker;
+  }
+
+  get #program(): readonly string[] {
+    return this.build?.program ?? [caudalCommand];
+  }
+
+  /** Removes `started` if a level is refused. */
+  async #setLevels(broker: Broker, started: Pick<Peer, 'remove'>): Promise<void> {
+    try {
+      for (const [name, level] of Object.entries(this.build?.levels ?? {}))
+        await broker.setFeatureLevel(name, Number(level));
+    } catch (error) {
+      await started.remove();
+      throw error;
+    }
   }
 
   #settings({ regime, settings }: BrokerOptions): Record<string, string> {
-    return { ...commonSettings, ...(regime && regimeSettings[this.kind][regime]), ...settings };
+    return {
+      ...commonSettings,
+      ...(regime && regimeSettings[this.kind][regime]),
+      ...settings,
+      ...this.build?.settings,
+    };
   }
 
   /** Returns the long-lived cluster. The first call starts it and warms it up. */
@@ -101,14 +147,18 @@ export class Side {
     const settings = this.#settings(options);
     const started = await (this.kind === 'kafka'
       ? KafkaCluster.start(clusterSize, { jvmFlags: kafkaJvmFlags, settings })
-      : CaudalCluster.start(clusterSize, { ...settings, ...fixedPlacement }));
+      : CaudalCluster.start(clusterSize, { ...settings, ...fixedPlacement }, undefined, {
+          program: this.#program,
+        }));
     const peers: ReadonlyMap<number, Peer> = started.brokers;
     const brokers = new Map<number, Broker>();
     for (const [id, peer] of peers) {
       const others = [...peers.keys()].filter((other) => other !== id);
       brokers.set(id, new Broker(this.kind, peer, [id, ...others]));
     }
-    return new BrokerCluster(brokers);
+    const cluster = new BrokerCluster(brokers);
+    await this.#setLevels(cluster.first, cluster);
+    return cluster;
   }
 
   async stopCluster(): Promise<void> {

@@ -9,8 +9,10 @@ import { after, before, suite, test } from 'node:test';
 import { isLongForm } from '../test/support/length.ts';
 import { run } from '../test/support/process.ts';
 import { skipWithoutGarage } from '../test/support/programs/s3/garage.ts';
+import { root } from '../test/support/repository.ts';
 import { skipWithout } from '../test/support/toolchain.ts';
 import type { Broker } from './broker.ts';
+import { compareBuilds } from './builds/compare.ts';
 import { fetchLoad, loadTool, type LoadTool, produceLoad } from './load-tools.ts';
 import { runExperiments } from './main.ts';
 import { type Options, parseOptions } from './options.ts';
@@ -92,6 +94,20 @@ function testRows(what: string, rows: readonly number[], reason = skip, on = cau
 
 testRows('a producer, alone and beside readers,', [11, 114]);
 
+test('a comparison of builds starts the named checkout, with the settings of its side', {
+  skip,
+}, async () => {
+  const printed = async (...args: string[]): Promise<string> => {
+    const options = { ...parseOptions(['ROWS=11', 'PAIRS=1', 'SECONDS=0.1', ...args], {}), warmSeconds: 0 };
+    const lines: string[] = [];
+    await compareBuilds(options.builds!, options, (text) => lines.push(text));
+    return lines.join('\n');
+  };
+  assert.match(await printed(`BEFORE=${root}`), /^\| 11 \| p50 \(us\) \| \d/m);
+  assert.match(await printed(`BEFORE=${root}/bench`), /failed: .*bench\/bin\/caudal/s);
+  assert.match(await printed(`BEFORE=${root}`, 'BEFORE_SET=num.partitions=x'), /failed: .*num\.partitions/s);
+});
+
 if (isLongForm) {
   const { sides } = parseOptions([], process.env);
   const withoutJava = await skipWithout('cc', 'java');
@@ -99,7 +115,10 @@ if (isLongForm) {
   testRows('MirrorMaker 2', [105, 106, 107], withoutJava, sides);
   testRows('a mirror', [105, 106, 107, 108, 109, 110]);
   testRows('the other neighbours', [116, 117, 118, 119]);
-  testRows('single brokers', [18, 22, 23, 24, 76, 77, 97, 98, 99, 101, 102, 103, 104, 111, 113]);
+  testRows(
+    'single brokers',
+    [18, 22, 23, 24, 76, 77, 97, 98, 99, 101, 102, 103, 104, 111, 113, 121, 122, 123],
+  );
   testRows('clusters', [31, 34, 36, 38, 39, 80, 94, 95, 96, 112], withoutJava);
   testRows('three and six brokers', [120]);
   testRows('the bucket', [89, 90, 115], skip || (await skipWithoutGarage()));

@@ -8,6 +8,8 @@ import type { Broker } from './broker.ts';
 
 /** An experiment fails if Kafka is not warm after this many runs of its load. */
 export const warmUpRunsMax = 60;
+/** A series of six short runs can look flat while the JVM still compiles. */
+export const brokerWarmUpRunsMin = 12;
 /** Three JVMs on two cores compile so slowly that noise hides their gains in a short series. */
 export const clusterWarmUpRunsMin = 24;
 

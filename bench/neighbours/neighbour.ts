@@ -6,6 +6,8 @@ import type { Experiment, Measure, Reading, Size } from '../experiment.ts';
 import { produceDuring } from '../load-tools.ts';
 import type { Side } from '../side.ts';
 
+export const steadyProducer = { rate: 1000, depth: 1024 } as const;
+
 /** The topic of the steady producer. It has one partition and default settings. */
 export interface ProbedTopic {
   readonly port: number;
@@ -53,7 +55,7 @@ async function beside(
   let p99 = Number.NaN;
   const rate = await load.run(async (work) => {
     await flushPages();
-    const { figures, result } = await produceDuring(port, { topic, rate: 1000, depth: 1024 }, work);
+    const { figures, result } = await produceDuring(port, { ...steadyProducer, topic }, work);
     p99 = figures.p99Us / 1000;
     return result;
   });

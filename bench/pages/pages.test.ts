@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { mustRun } from '../../test/support/process.ts';
 import { root } from '../../test/support/repository.ts';
 import { experiments } from '../experiments.ts';
-import { type StoredResults, committedSides, readKept, shownResults } from '../kept-results.ts';
+import { type StoredResults, committedSides, readKept } from '../kept-results.ts';
 import type { ExperimentResult, MeasureResult } from '../pair-runner.ts';
 import { anchorOf, rowsOf } from '../report.ts';
 import { withBlocks } from './blocks.ts';
@@ -43,8 +43,7 @@ test('some page links to each row of the benchmark', async () => {
     const text = await readFile(join(root, page), 'utf8');
     for (const [, anchor] of text.matchAll(/benchmarks\.md#([\w-]+)/g)) anchors.add(anchor!);
   }
-  const results = shownResults((await readKept(committedSides))!);
-  const cited = results.filter((result) => anchors.has(anchorOf(result))).flatMap(rowsOf);
+  const cited = experiments.filter((experiment) => anchors.has(anchorOf(experiment))).flatMap(rowsOf);
   const rows = new Set(experiments.flatMap(({ measures }) => measures.map(({ row }) => row)));
   assert.deepEqual([...rows.difference(new Set(cited))], [], 'cite these rows, or delete them');
 });

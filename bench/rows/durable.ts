@@ -1,4 +1,4 @@
-/** Rows 10 and 11: produce where a record is on the disk before it is acknowledged. */
+/** Rows 10, 11 and 121: produce where a record is on the disk before it is acknowledged. */
 import type { Experiment } from '../experiment.ts';
 import { batchOf16Kilobytes, produceExperiment } from '../produce-experiment.ts';
 
@@ -40,5 +40,13 @@ export const durable: readonly Experiment[] = [
       },
     ],
     figures: ({ p50Us }) => ({ asItComesP50: p50Us }),
+  }),
+  produceExperiment({
+    name: 'the durable acknowledgement',
+    how: '1 KB, depth 1, acks=1',
+    regime: 'durable',
+    load: { recordBytes: 1000 },
+    measures: [{ key: 'durableAloneP50', row: 121, unit: 'us', metric: 'p50' }],
+    figures: ({ p50Us }) => ({ durableAloneP50: p50Us }),
   }),
 ];

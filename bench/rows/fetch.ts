@@ -13,7 +13,7 @@ const partitions = 16;
 const filledBytes = 400e6;
 
 /** One filled topic for each side. */
-class FilledTopics {
+export class FilledTopics {
   readonly #topics = new Map<Side, { broker: Broker; topic: string }>();
 
   async of(side: Side, bytesMax: number): Promise<{ broker: Broker; topic: string }> {
@@ -37,7 +37,7 @@ class FilledTopics {
   }
 }
 
-interface FetchExperiment {
+interface FetchExperiment extends Pick<Experiment, 'warmKey'> {
   readonly name: string;
   readonly how: string;
   readonly partitionMaxBytes: number;
@@ -57,6 +57,7 @@ export function fetchExperiment(options: FetchExperiment): Experiment {
     measures,
     regime: 'page cache',
     usesSharedBrokers: true,
+    ...(options.warmKey === undefined ? {} : { warmKey: options.warmKey }),
     run: async (side, { seconds, bytesMax }) => {
       const { broker, topic } = await filled.of(side, bytesMax);
       const cpuBefore = await cpuSecondsOf(broker.pid);
@@ -80,6 +81,7 @@ export const fetch: readonly Experiment[] = [
     how: '16 partitions of 25 MB, up to 1 MB of each in a response, 1 connection',
     partitionMaxBytes: 1 << 20,
     maxBytes: 8 << 20,
+    warmKey: 'fetchLargeCpu',
     figures: (fetchLarge, fetchLargeCpu) => ({ fetchLarge, fetchLargeCpu }),
     measures: [
       {
@@ -95,7 +97,7 @@ export const fetch: readonly Experiment[] = [
         row: 14,
         unit: 'CPU-s/GB',
         metric: 'broker CPU',
-        target: { ratio: 'at most', value: 1.5 },
+        target: { ratio: 'at most', value: 1.1 },
         limit: verifiedReads,
       },
     ],

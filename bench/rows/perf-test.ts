@@ -9,6 +9,7 @@ import { hasStoppedImproving } from '../statistics.ts';
 import { warmUpRunsMax } from '../warm-up.ts';
 
 const partitions = 6;
+const recordBytes = 1024;
 const runLimitMs = 300_000;
 /** Defaults of the tool's start script. */
 const jvmFlags = ['-server', '-Xmx512m', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'];
@@ -27,6 +28,8 @@ interface PerfTestFigures {
   readonly p50Ms: number;
   /** Of all brokers, from the start of the tool to its end. */
   readonly cpuSeconds: number;
+  /** The same for each GB of values. */
+  readonly cpuSecondsPerGB: number;
 }
 
 async function perfTest(
@@ -36,7 +39,14 @@ async function perfTest(
 ): Promise<PerfTestFigures> {
   const tool = [...jvmFlags, '-cp', await kafkaClassPath(), 'org.apache.kafka.tools.ProducerPerformance'];
   const place = ['--bootstrap-server', cluster.bootstrap, '--topic', topic];
-  const load = ['--num-records', String(records), '--record-size', '1024', '--throughput', String(rate)];
+  const load = [
+    '--num-records',
+    String(records),
+    '--record-size',
+    String(recordBytes),
+    '--throughput',
+    String(rate),
+  ];
   const args = [...tool, ...place, ...load, '--command-property', 'acks=all', ...settings];
   const cpuBefore = await cpuSecondsOf(...cluster.pids);
   const output = (await mustRun('java', args, { timeoutMs: runLimitMs })).stdout.toString();
@@ -45,7 +55,8 @@ async function perfTest(
   // The tool ends with code 0 after failed records too. It counts only the others.
   if (found === null || !output.includes(`${records} records sent`))
     throw new Error(`kafka-producer-perf-test did not send ${records} records: ${output}`);
-  return { recordsPerSecond: Number(found[1]), p50Ms: Number(found[2]), cpuSeconds };
+  const cpuSecondsPerGB = cpuSeconds / ((records * recordBytes) / 1e9);
+  return { recordsPerSecond: Number(found[1]), p50Ms: Number(found[2]), cpuSeconds, cpuSecondsPerGB };
 }
 
 const loads = {
@@ -78,7 +89,8 @@ async function warmUp(cluster: BrokerCluster, share: number, runs: number | unde
   const large: number[] = [];
   const isWarm = (): boolean =>
     runs === undefined
-      ? [plain, large].every((rates) => hasStoppedImproving(rates, 'higher'))
+      ? plain.length >= warmUpRunsOfKafkaMin &&
+        [plain, large].every((rates) => hasStoppedImproving(rates, 'higher'))
       : plain.length === runs;
   while (!isWarm()) {
     if (plain.length === warmUpRunsMax) throw new Error(`Kafka still gets faster: ${plain.join(', ')}`);
@@ -94,16 +106,18 @@ async function measured(cluster: BrokerCluster, share: number): Promise<Record<s
   const light = await put(cluster, 'light', share);
   return {
     perfDefault: plain.recordsPerSecond,
-    perfDefaultCpu: plain.cpuSeconds,
+    perfDefaultCpu: plain.cpuSecondsPerGB,
     perfLarge: large.recordsPerSecond,
-    perfLargeCpu: large.cpuSeconds,
+    perfLargeCpu: large.cpuSecondsPerGB,
     perfLightCpu: light.cpuSeconds,
     perfLightP50: light.p50Ms,
   };
 }
 
-/** Kafka runs first in each pair. Caudal then gets the same warm-up. */
-let warmUpRunsOfKafka = 0;
+/** V8 is warm much sooner than three JVMs. */
+const warmUpRunsOfCaudal = 4;
+/** Noise can make a shorter series look flat. */
+const warmUpRunsOfKafkaMin = 12;
 
 const measure = (key: string, row: number, unit: string, metric: string): Measure => ({
   key,
@@ -118,26 +132,26 @@ export const perfTests: Experiment = {
     'a new cluster of three brokers, and no other one on the machine. Records of 1 KB with acks=all, to topics of 6 partitions with three' +
     ' replicas. Row 94 sends 500,000 with the default producer, row 95 sends 500,000 with batch.size=262144 and linger.ms=20, and row 96' +
     ' sends 40,000 at 2,000 a second with linger.ms=0. Each load starts a new JVM. Before that, both fast loads run in turn, with 100,000 and 200,000' +
-    ' records, until the rates of Kafka no longer rise. Caudal gets as many of these runs',
+    ' records, until the rates of Kafka no longer rise. Caudal gets at least four of these runs. The rates have no target, because the tool itself takes more than half of the two cores',
   regime: 'page cache (Kafka), durable (Caudal)',
   usesSharedBrokers: false,
   warmUp: false,
   pairsMax: 3,
   measures: [
+    measure('perfDefault', 94, 'records/s', 'default producer'),
     {
-      ...measure('perfDefault', 94, 'records/s', 'default producer'),
-      target: { ratio: 'at least', value: 3 },
+      ...measure('perfDefaultCpu', 94, 'CPU-s/GB', 'default producer: CPU of the brokers'),
+      target: { ratio: 'at most', value: 0.25 },
       limit:
-        'The two cores. In a profile of 200,000 records, they are idle for less than a tenth of the time. The Java tool takes more than half, and its compiler half of that. The brokers take a third. Two thirds of their time are JavaScript and Node, without a hot spot: each batch of 16 KB passes three brokers. Writes to files take an eighth, and checksums 1 %.',
+        'The length of the path: each batch of 16 KB passes three brokers. In a profile, more than half of their time is JavaScript and Node, without a hot spot.',
     },
-    measure('perfDefaultCpu', 94, 'CPU-s', 'default producer: CPU of the brokers'),
+    measure('perfLarge', 95, 'records/s', 'batches of 256 KB'),
     {
-      ...measure('perfLarge', 95, 'records/s', 'batches of 256 KB'),
-      target: { ratio: 'at least', value: 1.25 },
+      ...measure('perfLargeCpu', 95, 'CPU-s/GB', 'batches of 256 KB: CPU of the brokers'),
+      target: { ratio: 'at most', value: 0.5 },
       limit:
-        'The two cores, not the disk. In a profile of 300,000 records, the cores are idle for 3 % of the time, and the disk for more than half. The Java tool takes two thirds of the CPU time, and the brokers less than a third. Half of their time moves bytes: each of three replicas receives a record, and writes it to the write-ahead log and to a segment.',
+        'In a profile, half of the time of the brokers moves bytes: each of three replicas receives a record, and writes it to the write-ahead log and to a segment.',
     },
-    measure('perfLargeCpu', 95, 'CPU-s', 'batches of 256 KB: CPU of the brokers'),
     {
       ...measure('perfLightCpu', 96, 'CPU-s', '2,000 records/s for 20 s: CPU of the brokers'),
       target: { ratio: 'at most', value: 0.4 },
@@ -150,12 +164,25 @@ export const perfTests: Experiment = {
     const cluster = await side.freshCluster();
     try {
       // A smoke test has one run of the warm-up.
-      const runsOfKafka = share < 1 ? 1 : undefined;
-      const warmUpRuns = await warmUp(cluster, share, side.ours ? warmUpRunsOfKafka : runsOfKafka);
-      warmUpRunsOfKafka = warmUpRuns;
+      const runs = side.ours ? warmUpRunsOfCaudal : undefined;
+      const warmUpRuns = await warmUp(cluster, share, share < 1 ? 1 : runs);
       return { figures: await measured(cluster, share), warmUpRuns };
     } finally {
       await cluster.remove();
     }
+  },
+};
+
+/** Row 94 in a comparison of two builds. */
+export const shortPerfTest: Experiment = {
+  name: 'kafka-producer-perf-test, short runs',
+  how: 'the default producer sends 100,000 records to the long-lived cluster',
+  regime: 'durable',
+  usesSharedBrokers: false,
+  usesSharedClusters: true,
+  measures: perfTests.measures.filter(({ row }) => row === 94),
+  async run(side, { share }) {
+    const { recordsPerSecond, cpuSecondsPerGB } = await put(await side.cluster(), 'default', share / 5);
+    return { figures: { perfDefault: recordsPerSecond, perfDefaultCpu: cpuSecondsPerGB } };
   },
 };

@@ -1,0 +1,116 @@
+/**
+ * `make bench BEFORE=…`: compares two builds of Caudal, or two settings of one build, in alternating runs.
+ *
+ * Invariant: the results are only printed. They never replace a stored comparison with Kafka.
+ */
+import { join, resolve } from 'node:path';
+import { removeFolder, temporaryFolder } from '../../test/support/process.ts';
+import type { Experiment, Measure, Reading } from '../experiment.ts';
+import { experiments, selected } from '../experiments.ts';
+import { figure, markdownTable } from '../figures.ts';
+import type { BuildOptions, ComparedBuilds, Options } from '../options.ts';
+import { firstRead } from '../costs/first-read.ts';
+import { shortPerfTest } from '../rows/perf-test.ts';
+import { start } from '../rows/start.ts';
+import { Side } from '../side.ts';
+import { spreadOf } from '../statistics.ts';
+import { volumeRows } from '../volumes/rows.ts';
+import { warmUp } from '../warm-up.ts';
+
+/** These get all their brokers from their side. An experiment that starts a broker by itself would compare a build with itself. */
+const comparable: readonly Experiment[] = [
+  ...experiments.filter((one) => one.usesSharedBrokers || one.usesSharedClusters === true),
+  shortPerfTest,
+  start,
+  firstRead,
+  ...volumeRows,
+];
+
+type Both<Value> = Record<keyof ComparedBuilds, Value>;
+
+/** Prints a table for each experiment. Returns the names of the experiments that failed. */
+export async function compareBuilds(
+  builds: ComparedBuilds,
+  options: Options,
+  print: (text: string) => void,
+): Promise<string[]> {
+  const chosen = selected(comparable, options);
+  await using owned = new AsyncDisposableStack();
+  const sides = {
+    before: await sideOf(builds.before, options, owned),
+    after: await sideOf(builds.after, options, owned),
+  };
+  const failed: string[] = [];
+  print(`Before: ${JSON.stringify(builds.before)}\nAfter: ${JSON.stringify(builds.after)}`);
+  for (const experiment of chosen) {
+    for (const side of Object.values(sides)) {
+      if (!experiment.usesSharedBrokers) await side.stopShared();
+      if (experiment.usesSharedClusters !== true) await side.stopCluster();
+    }
+    try {
+      const pairs = await alternate(experiment, sides, options);
+      print(`\n${experiment.name}\n${comparisonTable(experiment.measures, pairs)}`);
+    } catch (error) {
+      failed.push(experiment.name);
+      print(`\n${experiment.name} failed: ${String(error)}`);
+      for (const side of Object.values(sides)) await side.stopCluster();
+    }
+  }
+  return failed;
+}
+
+/** Both sides count as Caudal's side, so both get its regime, and the loads that Kafka does not get. */
+async function sideOf(
+  { checkout, settings, levels }: BuildOptions,
+  { warmSeconds }: Options,
+  owned: AsyncDisposableStack,
+): Promise<Side> {
+  // Both builds begin with empty caches, and write nothing into their checkouts.
+  const caches = owned.adopt(await temporaryFolder('caches'), removeFolder);
+  const program = [
+    'env',
+    `NODE_COMPILE_CACHE=${join(caches, 'compiled')}`,
+    `CAUDAL_CODE_COPIES=${join(caches, 'copies')}`,
+    resolve(checkout, 'bin/caudal'),
+  ];
+  const build = { program, settings, levels };
+  const side = new Side({ kind: 'caudal', ours: true, build, warm: (broker) => warmUp(broker, warmSeconds) });
+  owned.defer(() => side.stopShared());
+  owned.defer(() => side.stopCluster());
+  return side;
+}
+
+/** The sides take turns to go first, because a run can leave work for the disk. The first pairs warm up V8, and are not counted. */
+export async function alternate(
+  experiment: Experiment,
+  sides: Both<Side>,
+  { pairs, seconds, bytesMax, share }: Options,
+): Promise<Both<Reading>[]> {
+  const uncounted = experiment.usesSharedClusters === true ? 2 : 1;
+  const size = { seconds, bytesMax, share };
+  const all: Both<Reading>[] = [];
+  try {
+    while (all.length < uncounted + pairs) {
+      const isBeforeFirst = all.length % 2 === 0;
+      const first = await experiment.run(isBeforeFirst ? sides.before : sides.after, size);
+      const second = await experiment.run(isBeforeFirst ? sides.after : sides.before, size);
+      await first.cleanUp?.();
+      await second.cleanUp?.();
+      all.push(isBeforeFirst ? { before: first, after: second } : { before: second, after: first });
+    }
+  } finally {
+    await experiment.finish?.();
+  }
+  return all.slice(uncounted);
+}
+
+export function comparisonTable(measures: readonly Measure[], pairs: readonly Both<Reading>[]): string {
+  const rows = measures.map(({ key, row, metric, unit }) => {
+    const before = spreadOf(pairs.map((pair) => pair.before.figures[key]!)).median;
+    const after = spreadOf(pairs.map((pair) => pair.after.figures[key]!)).median;
+    const ratios = pairs.map((pair) => pair.after.figures[key]! / pair.before.figures[key]!);
+    const range = `${figure(Math.min(...ratios))} to ${figure(Math.max(...ratios))}`;
+    return [`${row}`, `${metric} (${unit})`, figure(before), figure(after), figure(after / before), range];
+  });
+  return markdownTable(['Row', 'Figure', 'Before', 'After', 'After ÷ before', 'In single pairs'], rows);
+}

@@ -1,0 +1,26 @@
+/** Row 122: the CPU time, the memory and the disk traffic of one broker that takes writes. */
+import type { Experiment } from '../experiment.ts';
+import { batchOf16Kilobytes, produceExperiment } from '../produce-experiment.ts';
+
+const row = 122;
+
+export const writeCosts: Experiment = produceExperiment({
+  name: 'the cost of writes',
+  how: '16 KB batches at full speed, depth 8, 4 connections, 16 partitions, acks=all, default settings. The CPU time leaves out the threads of the kernel, which write the pages of Kafka later. The memory is the RSS after the load, without the page cache; the broker has also served the earlier rows of its run',
+  regime: { theirs: 'page cache', ours: 'durable' },
+  load: { ...batchOf16Kilobytes, depth: 8, connections: 4, partitions: 16, acks: -1 },
+  measures: [
+    { key: 'writeCpu', row, unit: 'CPU-s/GB', metric: 'CPU of all threads' },
+    { key: 'writeLoop', row, unit: 'CPU-s/GB', metric: 'CPU of the event loop', oursOnly: true },
+    { key: 'writeDiskBytes', row, unit: 'x', metric: 'bytes to the disk for each byte', oursOnly: true },
+    { key: 'writeRss', row, unit: 'MB', metric: 'resident memory' },
+    { key: 'writeRate', row, unit: 'MB/s', metric: 'rate' },
+  ],
+  figures: ({ payloadMBPerSecond }, cost) => ({
+    writeCpu: cost.cpuSecondsPerGB,
+    writeLoop: cost.loopSecondsPerGB,
+    writeDiskBytes: cost.diskBytesPerByte,
+    writeRss: cost.residentMB,
+    writeRate: payloadMBPerSecond,
+  }),
+});

@@ -1,0 +1,54 @@
+/** A new file system on a loop device, whose image is a sparse file on the disk of the benchmark. It needs Linux and root. */
+import { spawnSync } from 'node:child_process';
+import { mkdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { mustRun, removeFolder, temporaryFolder } from '../../test/support/process.ts';
+import { commandProbe, installPackage } from '../../test/support/programs/debian-package.ts';
+
+const fileSystems = {
+  // A lazy initialization would write during the measurement.
+  ext4: {
+    tool: 'mkfs.ext4',
+    from: 'e2fsprogs',
+    flags: ['-O', 'has_journal', '-E', 'lazy_itable_init=0,lazy_journal_init=0'],
+  },
+  XFS: { tool: 'mkfs.xfs', from: 'xfsprogs', flags: [] },
+} as const;
+const sectorBytes = 512;
+
+export type FileSystemName = keyof typeof fileSystems;
+
+export interface LoopVolume {
+  readonly folder: string;
+  /** The numbers of the device, such as `7:0`. */
+  readonly device: string;
+}
+
+export async function mountVolume(name: FileSystemName, owned: AsyncDisposableStack): Promise<LoopVolume> {
+  const { tool, from, flags } = fileSystems[name];
+  await installPackage(from, commandProbe(tool));
+  const work = owned.adopt(await temporaryFolder('volume'), removeFolder);
+  const image = join(work, 'image');
+  const folder = join(work, 'mounted');
+  await mkdir(folder);
+  await mustRun('truncate', ['--size', '32G', image]);
+  await mustRun(tool, ['-q', ...flags, image]);
+  await mustRun('mount', ['-o', 'loop', image, folder]);
+  const unmountAtExit = (): void => void spawnSync('umount', ['--lazy', folder]);
+  process.prependListener('exit', unmountAtExit);
+  owned.defer(async () => {
+    await mustRun('umount', [folder]);
+    process.off('exit', unmountAtExit);
+  });
+  const found = await mustRun('findmnt', ['--noheadings', '--output', 'SOURCE,MAJ:MIN', folder]);
+  const [path, device] = found.stdout.toString().trim().split(/\s+/);
+  // Otherwise the image would have a second page cache, which each sync would have to write.
+  await mustRun('losetup', ['--direct-io=on', path!]);
+  return { folder, device: device! };
+}
+
+/** All bytes that the device has written, including the journal. */
+export async function deviceBytesOf({ device }: LoopVolume): Promise<number> {
+  const fields = (await readFile(`/sys/dev/block/${device}/stat`, 'utf8')).trim().split(/\s+/);
+  return Number(fields[6]) * sectorBytes;
+}

@@ -1,0 +1,34 @@
+/**
+ * A new cgroup in which the kernel limits the writes to one volume. It needs root, and the controller `blkio` of cgroup v1.
+ *
+ * The limit holds for direct writes and for syncs of its processes. The background write-back of the kernel is not limited.
+ */
+import { mkdtemp, readFile, rmdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { mustRun } from '../../test/support/process.ts';
+import type { LoopVolume } from './loop-volume.ts';
+
+export interface WriteThrottle {
+  /** The process must end before the throttle is disposed. */
+  add(pid: number): Promise<void>;
+  /** Syncs all segments of the volume, within the limit. */
+  syncSegments(): Promise<unknown>;
+}
+
+export async function throttleWrites(
+  { device, folder }: LoopVolume,
+  bytesPerSecond: number,
+  owned: AsyncDisposableStack,
+): Promise<WriteThrottle> {
+  const parent = /^\d+:blkio:(.*)$/m.exec(await readFile('/proc/self/cgroup', 'utf8'))?.[1];
+  if (parent === undefined) throw new Error('a limit of bandwidth needs the controller blkio of cgroup v1');
+  const group = await mkdtemp(join('/sys/fs/cgroup/blkio', parent, 'caudal-bench-'));
+  owned.defer(() => rmdir(group));
+  await writeFile(join(group, 'blkio.throttle.write_bps_device'), `${device} ${bytesPerSecond}`);
+  const members = join(group, 'cgroup.procs');
+  const script = 'echo $$ > "$0" && find "$1" -name "*.log" -exec sync --data {} +';
+  return {
+    add: (pid) => writeFile(members, String(pid)),
+    syncSegments: () => mustRun('sh', ['-c', script, members, folder]),
+  };
+}
