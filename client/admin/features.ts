@@ -44,6 +44,14 @@ async function askForFeatures(cluster: FeatureSource): Promise<ApiVersionsRespon
 export const isFinalized = async (cluster: FeatureSource, feature: string): Promise<boolean> =>
   (await askForFeatures(cluster)).finalizedFeatures.some(({ name }) => name === feature);
 
+/** The levels of the supported features, and of Caudal's own ones that are above 0. */
+export async function featureLevelsOf(cluster: FeatureSource): Promise<Record<string, number>> {
+  const { supportedFeatures, finalizedFeatures } = await askForFeatures(cluster);
+  const levels = new Map(supportedFeatures.map(({ name }) => [name, 0]));
+  for (const { name, maxVersionLevel } of finalizedFeatures) levels.set(name, maxVersionLevel);
+  return Object.fromEntries([...levels].sort(([left], [right]) => (left < right ? -1 : 1)));
+}
+
 /** Sorted by name. */
 export async function describeFeatures(cluster: FeatureSource): Promise<FeatureDescription[]> {
   const response = await askForFeatures(cluster);

@@ -88,6 +88,6 @@ export function featureSteps(
 ): Step[] {
   if (outdated.length > 0 || brokers.filter(serves).length < members.length) return [];
   return Object.entries(spec.featureLevels ?? {})
-    .filter(([name, level]) => featureLevels?.[name] !== level)
+    .filter(([name, level]) => featureLevels === undefined || (featureLevels[name] ?? 0) !== level)
     .map(([name, level]) => ({ do: 'set-feature', name, level }));
 }

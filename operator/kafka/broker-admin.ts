@@ -23,7 +23,7 @@ import {
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { Connection, type ConnectionOptions } from '../../client/connection.ts';
 import { ApiError } from '../../client/errors.ts';
-import { describeFeatures, setFeatureLevel } from '../../client/admin/features.ts';
+import { describeFeatures, featureLevelsOf, setFeatureLevel } from '../../client/admin/features.ts';
 import { describeKeptRecordsApi } from '../../common/protocol/generated/describe-kept-records.ts';
 import { describeLogDirsApi } from '../../common/protocol/generated/describe-log-dirs.ts';
 import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
@@ -205,16 +205,14 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
     return words.length === 0 ? 'an answer of another broker' : words.join(' and ');
   }
 
-  async features(address: BrokerAddress): Promise<IntegerMap> {
-    const features = await this.#connected(address, (connection) => describeFeatures(asCluster(connection)));
-    return Object.fromEntries(features.map(({ name, level }) => [name, level]));
+  features(address: BrokerAddress): Promise<IntegerMap> {
+    return this.#connected(address, (connection) => featureLevelsOf(asCluster(connection)));
   }
 
   setFeatureLevel(address: BrokerAddress, name: string, level: number): Promise<boolean> {
     return this.#connected(address, async (connection) => {
       const broker = asCluster(connection);
-      if ((await describeFeatures(broker)).some((each) => each.name === name && each.level === level))
-        return false;
+      if (((await featureLevelsOf(broker))[name] ?? 0) === level) return false;
       await setFeatureLevel(broker, { name, level, validateOnly: false });
       return true;
     });
