@@ -163,6 +163,7 @@ export class Checkpointer {
       syncedOffset: Math.min(active.baseOffset, stored.durableOffset),
     };
     const { truncations } = log;
+    const cover = stored.cover.mark(this.#store.wal.durableMark);
     const snapshot = this.#snapshotProducers(stored, mark.offset);
     // Other logs can rebuild a lost snapshot from their segments.
     if (snapshot >= 0 && (log.hasRemoteRecords || log.remote?.isTiered === true)) {
@@ -192,6 +193,7 @@ export class Checkpointer {
     // After a truncation the mark may be in the middle of another batch. The next checkpoint covers the log.
     if (log.closed || log.truncations !== truncations) return;
     this.#setRecoveryPoint(mark, snapshot);
+    stored.cover.synced = cover;
   }
 
   /** Without this, a start could not tell whose folder it is, and would ignore the log start offset of the checkpoint. */
@@ -337,6 +339,7 @@ export class Checkpointer {
       stored.recoverySegment = segment;
       stored.coveredSnapshot = snapshot;
       stored.coveredOffset = stored.syncedOffset;
+      stored.cover.onCheckpointDurable();
     }
     await writeOffsetCheckpoint(disk, `${directory}/${logStartCheckpointName}`, starts);
     await writeOffsetCheckpoint(disk, `${directory}/${recoveryPointCheckpointName}`, ends);

@@ -25,6 +25,7 @@ import type { RemoteLog } from './read/read-result.ts';
 import { StoredPartition } from './stored-partition.ts';
 import type { TailCache } from './read/tail-cache.ts';
 import type { WriteAheadLog } from './wal/write-ahead-log.ts';
+import { WalBypass } from './wal-bypass.ts';
 import { FolderMoves } from './folder-moves.ts';
 import type { SegmentContext } from './segment/segment.ts';
 import { idInHiddenName } from '../../common/protocol/hidden-name.ts';
@@ -56,6 +57,7 @@ export class LogStore {
   readonly #byTopicId = new Map<string, StoredPartition>();
   readonly #health: DiskHealth;
   readonly #writer: LogWriter;
+  readonly bypass: WalBypass;
   /** Requests a checkpoint soon, however little was written, because an operation waits for it. */
   checkpointAsked = false;
   readonly #offlineWaiters = new Set<() => void>();
@@ -81,6 +83,7 @@ export class LogStore {
       },
       onOffline: () => this.#onOffline(),
     });
+    this.bypass = new WalBypass(this, this.#health);
     this.#writer = new LogWriter(this, this.#health);
   }
 
@@ -225,6 +228,8 @@ export class LogStore {
   async close(): Promise<void> {
     this.endOfTurn();
     this.#health.isClosed = true;
+    const syncing = this.bypass.untilIdle();
+    if (syncing !== undefined) await syncing;
     await this.wal.close();
     await this.folders.run();
     // These entries found no space. Their logs may be half changed, so the next start must recover.

@@ -21,6 +21,7 @@ import {
   planTruncation,
   truncateLog,
 } from './truncation.ts';
+import type { WalBypass } from './wal-bypass.ts';
 import type { WriteAheadLog } from './wal/write-ahead-log.ts';
 
 /** The parts of `LogStore` that a truncation uses. */
@@ -29,6 +30,7 @@ interface TruncatedStore {
   readonly wal: WriteAheadLog;
   readonly deletions: ScheduledDeletions;
   readonly kept: KeptStore;
+  readonly bypass: WalBypass;
   readonly isClosed: boolean;
   endOfTurn(): void;
   requireWal(): void;
@@ -159,6 +161,12 @@ export class LogTruncator {
     const truncation = { mark: this.#store.wal.mark(), ended, isApplied: false };
     this.#running.set(stored, truncation);
     try {
+      // A sync that ends later would report the offsets of removed records as durable.
+      const syncing = this.#store.bypass.untilEnded(stored);
+      if (syncing !== undefined) {
+        await syncing;
+        if (stored.log.closed || this.#store.isClosed) return;
+      }
       await work();
     } catch (error) {
       // The files of a dropped partition are gone.

@@ -5,6 +5,8 @@
 //      cache, with one write for each log.
 //   3. Later the group is durable, and the listeners are called.
 //
+// Large runs are not copied in step 2. Their segments are synced after it (wal-bypass.ts).
+//
 // If the write of a log fails, its batches of this turn are rolled back. Other logs are not affected.
 
 import type { Offset } from '../../common/base/brand.ts';
@@ -12,13 +14,15 @@ import { DiskError } from '../../common/port/disk.ts';
 import { DirtyLogs } from './dirty-logs.ts';
 import { type DiskHealth, noSpaceForWal } from './disk-health.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
-import type { StoredPartition } from './stored-partition.ts';
+import type { StoredPartition, WritePath } from './stored-partition.ts';
+import type { WalBypass } from './wal-bypass.ts';
 import { WalOverflowError, type WriteAheadLog } from './wal/write-ahead-log.ts';
 
 /** The parts of `LogStore` that the writer uses. */
 interface WrittenStore {
   readonly context: FolderContext;
   readonly wal: WriteAheadLog;
+  readonly bypass: WalBypass;
   onActivity(): void;
   askForCheckpoint(): void;
 }
@@ -43,12 +47,13 @@ export class LogWriter {
     if (dirty.length === 0) return isComplete;
     this.#store.onActivity();
     // All logs go into the write-ahead group first: the device then writes it while the segments are written.
-    for (const stored of dirty) stored.logged = this.#logAhead(stored);
+    for (const stored of dirty) stored.path = this.#logAhead(stored);
     this.#wal.commit();
     for (const stored of dirty) {
       stored.dirty = false;
       this.#write(stored);
     }
+    this.#store.bypass.startSyncs();
     for (const stored of dirty) {
       if (stored.acksAfter === 'write') stored.listener.onProgress();
       stored.listener.onWritten();
@@ -56,18 +61,23 @@ export class LogWriter {
     return isComplete;
   }
 
-  /** Copies the pending batches into the write-ahead group. Returns false when they do not fit. */
-  #logAhead({ acksAfter, log, walClient }: StoredPartition): boolean {
+  /** Copies the pending batches into the write-ahead group, unless they bypass it. Returns `none` when they do not fit. */
+  #logAhead(stored: StoredPartition): WritePath {
+    const { acksAfter, log, walClient } = stored;
+    stored.cover.noteEpoch();
     if (acksAfter === 'checkpoint') this.durableBytes += log.pendingBytes;
-    if (acksAfter !== 'wal' || this.#health.state === 'offline' || this.#health.isClosed) return false;
+    if (acksAfter !== 'wal' || this.#health.state === 'offline' || this.#health.isClosed) return 'none';
+    const path = this.#store.bypass.pathOf(stored);
+    if (path === 'bypass') this.durableBytes += log.pendingBytes;
+    if (path !== 'wal') return path;
     if (!this.#wal.hasRoom(log.pendingBytes, log.pendingBatches)) {
       this.#wal.growAgain();
-      return false;
+      return 'none';
     }
     if (this.#wal.needsRelease(log.pendingBytes)) this.#store.askForCheckpoint();
     this.durableBytes += log.pendingBytes;
     for (const run of log.pendingRuns()) this.#wal.append(walClient!, run);
-    return true;
+    return 'wal';
   }
 
   #write(stored: StoredPartition): void {
@@ -76,10 +86,11 @@ export class LogWriter {
     try {
       this.#health.requireWritable(log.directory);
       // Batches in a segment but not in the write-ahead log would leave a gap there.
-      if (stored.acksAfter === 'wal' && !stored.logged)
+      if (stored.acksAfter === 'wal' && stored.path === 'none')
         throw new WalOverflowError('too many bytes wait for the disk');
       ensureFolder(this.#store.context, log);
       log.write();
+      if (stored.path === 'bypass') this.#store.bypass.add(stored);
       stored.checkpointDue = true;
       this.#health.onWriteSuccess();
     } catch (error) {
@@ -87,7 +98,8 @@ export class LogWriter {
       if (log.writtenOffset === before && log.logEndOffset > before) log.rollBackUnwritten();
       if (error instanceof DiskError) this.#health.onWriteFailure(error);
       else if (this.#wal.isStalled) this.#health.onWriteFailure(noSpaceForWal(this.#store.context.directory));
-      if (stored.logged) this.#truncateLogged(stored, before);
+      if (error instanceof DiskError) stored.cover.onFailedWrite();
+      if (stored.path !== 'none') this.#truncateLogged(stored, before);
       stored.listener.onRefused(before);
     } finally {
       log.release();
@@ -95,8 +107,8 @@ export class LogWriter {
   }
 
   /**
-   * The write to the segment failed, but the batches are in the write-ahead group. They are truncated there, so that they are
-   * neither acknowledged nor replayed.
+   * The write to the segment failed, but the write-ahead group or the device may have the batches. A truncation entry makes sure
+   * that they are neither acknowledged nor recovered.
    */
   #truncateLogged(stored: StoredPartition, end: Offset): void {
     if (this.#health.state === 'offline') return;

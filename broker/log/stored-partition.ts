@@ -4,7 +4,7 @@
 //
 // `acksAfter` decides when records below an offset can be acknowledged:
 //
-//   wal         Once they are in the write-ahead log.
+//   wal         Once they are in the write-ahead log. Large runs are synced in their segment instead (wal-bypass.ts).
 //   checkpoint  Once a checkpoint has synced them. A follower that is far behind copies its leader's log in this way: the copy would
 //               fill the write-ahead log, and a replay accepts no gaps, which compaction has left between the batches.
 //   write       Once they are in the page cache (`flush.mode=replicated`).
@@ -14,6 +14,7 @@
 
 import type { Offset } from '../../common/base/brand.ts';
 import { firstHole } from '../../common/protocol/record-batch.ts';
+import { CheckpointCover } from './checkpoint-cover.ts';
 import { isCompacted, type LogConfig } from './log-config.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { WalClient } from './wal/wal-group.ts';
@@ -41,6 +42,9 @@ const noListener: PartitionListener = {
 
 export type AckPoint = 'wal' | 'checkpoint' | 'write';
 
+/** `wal`: the batches are in the write-ahead group. `bypass`: their segment will be synced. */
+export type WritePath = 'wal' | 'bypass' | 'none';
+
 export class StoredPartition {
   readonly log: PartitionLog;
   walClient: WalClient | undefined;
@@ -55,8 +59,9 @@ export class StoredPartition {
   hasMissedReturn = false;
   /** Has pending batches. */
   dirty = false;
-  /** The batches of this turn are in the write-ahead group. */
-  logged = false;
+  /** The path of the batches of this turn. */
+  path: WritePath = 'none';
+  readonly cover: CheckpointCover;
   /** Resolves once the newest log start offset of `deleteRecordsBefore` is durable. */
   startLogged: Promise<void> | undefined;
   /** Set while `deleteRecordsBefore` keeps records. It never rejects. */
@@ -92,6 +97,7 @@ export class StoredPartition {
 
   constructor(log: PartitionLog, durable: boolean) {
     this.log = log;
+    this.cover = new CheckpointCover(log);
     this.acksAfter = durable ? 'wal' : 'write';
     this.durableOffset = log.writtenOffset;
   }

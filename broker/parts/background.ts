@@ -1,6 +1,7 @@
 // Periodic work on the logs: checkpoints, retention and compaction. It goes on until the last response is sent, because an append may
-// wait for a checkpoint.
+// wait for a checkpoint. The part also tells the store which writes bypass the write-ahead log.
 
+import { walVersion } from '../core/metadata/features.ts';
 import { BackgroundWork, type RetentionPolicy } from '../host/background-work.ts';
 import type { Housekeeping } from '../log/housekeeping.ts';
 import { observeCleaner } from '../observe/cleaner-gauges.ts';
@@ -14,15 +15,21 @@ export interface BackgroundPart extends Part {
 
 /** It takes the limits of compaction from `earlierParts`. */
 export function backgroundPart(
-  { ports, storage, config }: BrokerContext,
+  { ports, storage, metadata, config }: BrokerContext,
   { replicas }: PartitionsPart,
   retention: RetentionPolicy,
   earlierParts: readonly Part[],
 ): BackgroundPart {
   const compactionLimits = earlierParts.flatMap((part) => part.compactionLimit ?? []);
   const work = new BackgroundWork({ ports, storage, replicas, config, retention, compactionLimits });
+  const configureBypass = (): void => {
+    const bytes = metadata.image().features.has(walVersion) ? config().logWalBypassBytes : 0;
+    storage.store.bypass.bytesMin = bytes > 0 ? bytes : Infinity;
+  };
   return {
     housekeeping: work.housekeeping,
+    start: configureBypass,
+    onMetadata: configureBypass,
     onListening: () => work.start(),
     observe: (registry) => observeCleaner({ storage, cleaner: work.cleaner }, registry),
     finish: () => work.stop(),

@@ -126,6 +126,7 @@ const ownBrokerConfigs = [
   'log.message.downconversion.enable',
   'log.flush.mode',
   'log.wal.file.bytes',
+  'log.wal.bypass.bytes',
   'admin.listener',
   'admin.token.file',
   'admin.ssl.enable',

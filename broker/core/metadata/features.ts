@@ -60,6 +60,9 @@ export const remoteVersion = 'caudal.remote.version';
 /** Level 1 allows mirrors (`mirrors.ts`). The first mirror of a cluster finalizes it. */
 export const mirrorVersion = 'caudal.mirror.version';
 
+/** Level 1 lets large runs bypass the write-ahead log, which then has `synced` entries. Only an administrator finalizes it. */
+export const walVersion = 'caudal.wal.version';
+
 /** A controller that writes heartbeats and terms to the bucket has this feature in its registration. It is never finalized. */
 export const termFeature: SupportedFeature = range('caudal.remote.terms', 0, 1);
 
@@ -74,6 +77,7 @@ export const registeredFeatures: readonly SupportedFeature[] = [
   range(undeleteVersion, 0, 1),
   range(remoteVersion, 0, 1),
   range(mirrorVersion, 0, 1),
+  range(walVersion, 0, 1),
 ];
 
 /** What an active controller of this release can work with. It writes records in their newest form, and always has an ELR. */
@@ -83,6 +87,7 @@ export const controllerFeatures: readonly SupportedFeature[] = [
   range(undeleteVersion, 0, 1),
   range(remoteVersion, 0, 1),
   range(mirrorVersion, 0, 1),
+  range(walVersion, 0, 1),
 ].map((feature) => {
   const isFixed = [metadataVersion, elrVersion, quorumVersion].includes(feature.name);
   return isFixed ? { ...feature, minSupportedVersion: feature.maxSupportedVersion } : feature;

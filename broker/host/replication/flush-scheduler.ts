@@ -20,7 +20,7 @@ export class FlushScheduler {
 
   /** Appended bytes that wait for the disk. */
   get pendingBytes(): number {
-    return this.#unflushedBytes + this.#store.wal.pendingBytes();
+    return this.#unflushedBytes + this.#store.wal.pendingBytes() + this.#store.bypass.pendingBytes;
   }
 
   /** `level` is the `caudal.performance` of the topic. */

@@ -14,6 +14,8 @@ interface Truncation {
 export class LoggedTruncations {
   /** The highest log start offset in the file. */
   startOffset = 0;
+  /** The segments were durable below this offset, and no later truncation has removed these records. */
+  syncedOffset = 0;
   readonly #truncations: Truncation[] = [];
   /** For each truncation, the lowest offset of it and all later ones. */
   #limits: number[] | undefined;
@@ -22,6 +24,7 @@ export class LoggedTruncations {
   add(truncation: Truncation): void {
     this.#truncations.push(truncation);
     this.startOffset = Math.min(this.startOffset, truncation.offset);
+    this.syncedOffset = Math.min(this.syncedOffset, truncation.offset);
   }
 
   /** The lowest offset at which the log was truncated after `group`, by default at any time; Infinity if it was not. */
@@ -62,6 +65,7 @@ export async function readLoggedTruncations(wal: WriteAheadLog): Promise<Map<str
     found.set(key, truncations);
     if (entry.kind === 'start-offset')
       truncations.startOffset = Math.max(truncations.startOffset, entry.offset);
+    else if (entry.kind === 'synced') truncations.syncedOffset = entry.offset;
     else truncations.add({ group: entry.group, offset: entry.kind === 'truncate' ? entry.offset : 0 });
   }
   return found;

@@ -3,7 +3,7 @@
 // reach the disk in any order.
 //
 // Data below the recovery point was synced, so it is not scanned. If it must be read and is damaged, the partition is rejected and
-// never truncated: a flipped bit is not a torn tail.
+// never truncated: a flipped bit is not a torn tail. The same holds below the offset of a `synced` entry of the write-ahead log.
 
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
@@ -24,7 +24,8 @@ import { CorruptLogError } from '../corrupt-log.ts';
 import { decodeLeaderEpochs, leaderEpochCheckpointName } from '../files/leader-epoch-checkpoint.ts';
 import type { PartitionLogState } from '../partition-log.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
-import { syncReadBytesMax, type RecoveryReads } from './recovery-reads.ts';
+import { durableEnd, type OpenPartitionOptions, syncedEnd } from './partition-options.ts';
+import { syncReadBytesMax } from './recovery-reads.ts';
 import { ScannedTail } from './scanned-tail.ts';
 import { Segment, segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
 import { finishSwaps, isLeftOver } from '../segment/segment-swap.ts';
@@ -34,28 +35,6 @@ import { recoverLocalStart } from '../files/local-start-file.ts';
 /** Durable bytes of a partition are damaged. Its files stay unchanged, and it is not served. */
 export class DamagedLogError extends Error {
   override readonly name = 'DamagedLogError';
-}
-
-export interface OpenPartitionOptions {
-  /** See `KeptStore.detach`. */
-  readonly detachKept?: (baseOffset: number, offset: number) => Promise<void> | undefined;
-  readonly context: SegmentContext;
-  readonly reads: RecoveryReads;
-  readonly clean: boolean;
-  /**
-   * The first segment may begin after `logStartOffset`. The checkpoint with the real start is lost, or another program wrote the
-   * folder, which may delete segments before the new start is durable.
-   */
-  readonly mayStartLater: boolean;
-  readonly point: RecoveryPoint | undefined;
-  /** Recovery point if `point` is undefined, from Kafka's checkpoint. */
-  readonly recoveryOffset: number | undefined;
-  /** The lowest offset at which the log was truncated after its last checkpoint; Infinity if it was not. */
-  readonly truncatedTo: number;
-  /** All records after the last checkpoint are in the write-ahead log. */
-  readonly isLogged: boolean;
-  /** The durable log start offset; 0 when none was stored. */
-  readonly logStartOffset: number;
 }
 
 export interface OpenedPartition extends PartitionLogState {
@@ -94,10 +73,6 @@ async function listNames(context: SegmentContext): Promise<readonly string[]> {
   if (damagedSwap !== undefined) throw new DamagedLogError(`${damagedSwap} was durable and is damaged`);
   return list();
 }
-
-/** Everything below was durable at the last checkpoint. */
-const durableEnd = ({ point, recoveryOffset }: OpenPartitionOptions): number =>
-  point?.offset ?? recoveryOffset ?? 0;
 
 function segmentsIn(
   names: readonly string[],
@@ -215,6 +190,15 @@ async function scanFrom(
   }
 }
 
+/** The log is about to end at `position` of `segment`. Throws DamagedLogError if later records were synced. */
+function requireSynced({ options }: Recovery, { logPath, nextOffset }: Segment, position: number): void {
+  const end = syncedEnd(options);
+  if (nextOffset < end)
+    throw new DamagedLogError(
+      `${logPath} at byte ${position}: no valid batch; offsets from ${nextOffset} to ${end} were durable`,
+    );
+}
+
 /**
  * Scans `segment` from `start` and truncates it at the first invalid batch. Returns false if it did. Throws DamagedLogError if that
  * batch is below `durableOffset`.
@@ -237,6 +221,7 @@ async function scanSegment(
     throw new DamagedLogError(
       `${segment.logPath} at byte ${position}: ${end.reason}; offsets from ${nextOffset} to ${durableOffset} were durable`,
     );
+  requireSynced(recovery, segment, position);
   recovery.truncatedBytes += segment.size - position;
   const detaching = recovery.options.detachKept?.(segment.baseOffset, nextOffset);
   if (detaching !== undefined) await detaching;
@@ -286,6 +271,7 @@ function removeUncovered({ options, names }: Recovery): boolean {
 
 /** Removes the segments after `index`, because they do not continue it. Throws DamagedLogError if one of them was durable. */
 function dropLater(recovery: Recovery, segments: Segment[], index: number, durableOffset: number): void {
+  requireSynced(recovery, segments[index]!, segments[index]!.size);
   for (const later of segments.splice(index + 1)) {
     if (later.baseOffset < durableOffset)
       throw new DamagedLogError(`${later.logPath} was durable, but the segment before it ends early`);
@@ -343,7 +329,7 @@ function finishDeletions(options: OpenPartitionOptions, segments: Segment[]): bo
   for (const segment of obsolete) segment.markDeleted();
   const first = segments[0];
   if (first === undefined || first.baseOffset <= logStartOffset || mayStartLater) return obsolete.length > 0;
-  if (durableEnd(options) > logStartOffset)
+  if (durableEnd(options) > logStartOffset || syncedEnd(options) > 0)
     throw new DamagedLogError(
       `${first.logPath} is the first segment, but the log starts at ${logStartOffset}`,
     );

@@ -21,8 +21,8 @@ import {
   eagerIndexBytes,
   type OpenedPartition,
   openPartition,
-  type OpenPartitionOptions,
 } from './partition-recovery.ts';
+import type { OpenPartitionOptions } from './partition-options.ts';
 import {
   type RecoveryPoint,
   readRecoveryCheckpoint,
@@ -135,6 +135,7 @@ function optionsFor(
     mayStartLater: foreign || opening.lacksPoints,
     point,
     truncatedTo,
+    syncedOffset: truncations?.syncedOffset,
     isLogged: flushMode === 'durable',
     recoveryOffset: foreign ? opening.recoveryOffsets.get(name) : undefined,
     logStartOffset: Math.max(Math.min(startOffset, truncatedTo), truncations?.startOffset ?? 0),
@@ -180,7 +181,7 @@ async function openFolder(opening: Opening, name: string): Promise<void> {
   }
 }
 
-/** The offsets that were durable, as the checkpoints say. */
+/** The offsets that were durable, as the checkpoints and the write-ahead log say. */
 function durableRange(
   { points, recoveryOffsets, truncations }: Opening,
   { topic, topicId, partition }: PartitionIdentity,
@@ -188,9 +189,10 @@ function durableRange(
   const name = `${topic}-${partition}`;
   const point = points.get(name);
   const own = point?.topicId === topicId ? point : undefined;
-  const truncatedTo = truncations.get(walKey(topicId, partition))?.lowestAfter(own?.walGroup) ?? Infinity;
+  const logged = truncations.get(walKey(topicId, partition));
+  const truncatedTo = logged?.lowestAfter(own?.walGroup) ?? Infinity;
   const end = Math.min(own?.offset ?? recoveryOffsets.get(name) ?? 0, truncatedTo);
-  return { start: Math.min(own?.logStartOffset ?? 0, end), end };
+  return { start: Math.min(own?.logStartOffset ?? 0, end), end: Math.max(end, logged?.syncedOffset ?? 0) };
 }
 
 interface OpenedFolder {
@@ -290,9 +292,11 @@ async function forgetAbsent({ store, options, points, unknown, damaged }: Openin
 
 const folderOf = (log: PartitionLog): string | undefined => (log.hasFolder ? log.directory : undefined);
 
-/** Marks a partition as damaged if its log ends below the last checkpoint after the replay: the disk has lost durable records. */
-function checkEnd(opening: Opening, stored: StoredPartition, { offset: end }: RecoveryPoint): void {
+/** Marks a partition as damaged if its log ends below its last checkpoint or sync after the replay: the disk has lost durable records. */
+function checkEnd(opening: Opening, stored: StoredPartition): void {
   const { log } = stored;
+  const synced = opening.truncations.get(walKey(log.topicId, log.partition))?.syncedOffset ?? 0;
+  const end = Math.max(opening.pointOf.get(stored)?.offset ?? 0, synced);
   if (log.closed || log.logEndOffset >= end) return;
   const reason = `it ends at ${log.logEndOffset}, but records up to offset ${end} were durable`;
   opening.damaged.mark(log, { start: log.logStartOffset, end, reason, directory: folderOf(log) });
@@ -432,7 +436,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
       `replaying the write-ahead log: ${replay.entries} entries are read, ${replay.appended} batches restored`,
   );
   await replay.run(wal.history.entries());
-  for (const [stored, point] of opening.pointOf) checkEnd(opening, stored, point);
+  for (const stored of store.partitions()) checkEnd(opening, stored);
   for (const stored of replay.truncated) {
     const hadNone = opening.pointOf.get(stored)?.snapshot === -1;
     if (!stored.log.closed)

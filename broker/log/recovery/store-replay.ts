@@ -6,6 +6,7 @@
 //   truncate      Recovery has already truncated the log (logged-truncations.ts). Appends before this entry that it removed are
 //                 skipped.
 //   drop          The same. If the cluster no longer has the partition, its folder is removed.
+//   synced        Recovery has already checked the log up to this offset.
 //
 // Appends of deleted records only change the state of their producers. Appends below the recovery point are skipped, and all entries of
 // partitions that the cluster no longer has.
@@ -93,7 +94,7 @@ export class StoreReplay {
   async #apply(target: ReplayTarget, entry: WalEntry): Promise<boolean> {
     const { stored, truncations } = target;
     if (entry.kind === 'truncate' || entry.kind === 'drop') truncations?.pass();
-    if (entry.kind === 'drop') return false;
+    if (entry.kind === 'drop' || entry.kind === 'synced') return false;
     if (entry.kind === 'append') {
       await this.#append(target, entry);
       if (stored.log.pendingBytes > flushBytes) this.#flush(stored.log);
@@ -135,6 +136,8 @@ export class StoreReplay {
       if (baseOffset >= limit) return;
       const needless = Math.max(Math.min(log.recoveryPoint, log.logEndOffset), log.segments[0]!.baseOffset);
       if (batchLastOffset(bytes, at) < needless) {
+        // A later batch of the producer may have bypassed the write-ahead log. An outdated state is worse than none.
+        if (baseOffset < (truncations?.syncedOffset ?? 0)) continue;
         if (baseOffset >= log.recoveryPoint) applyDeleted(log.producers, bytes, at);
         continue;
       }

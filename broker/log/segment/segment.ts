@@ -413,13 +413,13 @@ export class Segment {
   /** Syncs the log file. Rejects with DiskError. */
   async syncRecords(): Promise<void> {
     while (this.#syncing !== undefined) await this.#syncing;
-    const { size, truncations } = this;
+    const { size, truncations, syncedBytes } = this;
     if (this.removed || this.syncedBytes >= size) return;
     this.#syncing = syncAndRelease(this.#context.files.lease(this.logPath));
     await this.#syncing;
     this.#syncing = undefined;
-    // After a truncation, other bytes may be at these positions.
-    if (truncations === this.truncations) this.syncedBytes = size;
+    // After a truncation, other bytes may be at these positions. An undone append needs another sync too.
+    if (truncations === this.truncations && syncedBytes === this.syncedBytes) this.syncedBytes = size;
   }
 
   /** Syncs the index files, since their content does not show if they are stale. Rejects with DiskError. */

@@ -9,12 +9,15 @@
 //   entry: kind u8 | topic id (16) | partition u32 | append:           batchCount u32, byteLength u32, heads (21 each)
 //                                                  | truncate, start:  offset u64
 //                                                  | drop:             nothing
+//                                                  | synced:           offset u64
 //
 // Reasons for this format:
 // - A group starts at a 4 KiB block of its own, so a sector with acknowledged data is never written again.
 // - The payload needs no second checksum pass. Each batch has a CRC-32C that covers it from byte 21 on. Its first 21 bytes, which
 //   include that CRC, are copied into the table, and the CRC of the table covers them.
 // - The table comes after the payload, so that the smallest group is one block and neither part needs reserved space.
+// - `synced` entries end the table, and `entryCount` leaves them out. So releases before 0.3.0 do not see them. They would take an
+//   unknown kind for a start offset, and delete records.
 // - The header has its own checksum, so that the check of a header costs the same for any claimed length.
 // - `generation` counts uses of files and `sequence` counts groups without a gap, so old content of a recycled file is never
 //   accepted. The random ring id is created once per ring and never leaves the disk, so no client can forge a header in a payload.
@@ -49,7 +52,7 @@ export const appendEntryBytes: number = 1 + keyBytes + 8;
 export const offsetEntryBytes: number = 1 + keyBytes + 8;
 export const dropEntryBytes: number = 1 + keyBytes;
 
-export const entryKind = { append: 1, truncate: 2, startOffset: 3, drop: 4 } as const;
+export const entryKind = { append: 1, truncate: 2, startOffset: 3, drop: 4, synced: 5 } as const;
 
 const magic = 0x4357_414c;
 const version = 1;
@@ -89,7 +92,7 @@ export interface WalAppendEntry extends PartitionEntry {
 }
 
 export interface WalOffsetEntry extends PartitionEntry {
-  readonly kind: 'truncate' | 'start-offset';
+  readonly kind: 'truncate' | 'start-offset' | 'synced';
   readonly offset: Offset;
 }
 
@@ -177,7 +180,8 @@ interface TableEntry {
 function* tableOf(view: DataView, at: number, header: WalHeader): Generator<TableEntry, void, undefined> {
   let payload = at + headerBytes;
   let entry = payload + header.payloadBytes;
-  for (let index = 0; index < header.entryCount; index++) {
+  const end = entry + header.tableBytes;
+  while (entry < end) {
     const kind = view.getUint8(entry);
     const isAppend = kind === entryKind.append;
     const count = isAppend ? view.getUint32(entry + 21) : 0;
@@ -207,8 +211,11 @@ export function readEntries(bytes: Uint8Array, at: number, header: WalHeader): W
       entries.push({ kind: 'append', group, topicId, partition, ...appendedRange(bytes, payload, length) });
     else if (kind === entryKind.drop) entries.push({ kind: 'drop', group, topicId, partition });
     else {
-      const name = kind === entryKind.truncate ? 'truncate' : 'start-offset';
-      entries.push({ kind: name, group, topicId, partition, offset: offset(readUint64(view, entry + 21)) });
+      const place = { group, topicId, partition, offset: offset(readUint64(view, entry + 21)) };
+      if (kind === entryKind.truncate) entries.push({ kind: 'truncate', ...place });
+      else if (kind === entryKind.startOffset) entries.push({ kind: 'start-offset', ...place });
+      // With 0, the same group has emptied or dropped the log.
+      else if (kind === entryKind.synced && place.offset > 0) entries.push({ kind: 'synced', ...place });
     }
   }
   return entries;

@@ -40,6 +40,10 @@ export class WalClient {
   dropped = false;
   group: WalGroup | undefined;
   slot = 0;
+  /** Bytes of its batches in `group`. */
+  groupBytes = 0;
+  /** No truncation or drop of the partition has a higher number, as `WriteAheadLog.mark` counts them. */
+  lastTruncation = 0;
 
   constructor(topicId: TopicId, partition: PartitionId, onDurable: (nextOffset: Offset) => void) {
     this.topicId = topicId;
@@ -64,6 +68,8 @@ export class WalGroup {
   #tableView: DataView = new DataView(this.#table.buffer);
   #payloadEnd: number = headerBytes;
   #tableEnd = 0;
+  /** The offsets of the `synced` entries, which `seal` adds to the table. They hold after all other entries of the group. */
+  readonly #synced = new Map<WalClient, number>();
   /** Position, client and leader epoch of the last table entry, if it is an append: more batches can be added to it. */
   #lastAppendAt = 0;
   #lastAppendClient: WalClient | undefined;
@@ -77,16 +83,25 @@ export class WalGroup {
   }
 
   get isEmpty(): boolean {
-    return this.entryCount === 0;
+    return this.entryCount === 0 && this.#synced.size === 0;
   }
 
   /** Bytes on the disk, padding included. */
   get paddedBytes(): number {
-    return roundUp(this.#payloadEnd + this.#tableEnd);
+    return roundUp(headerBytes + this.usedBytes);
   }
 
   get usedBytes(): number {
-    return this.#payloadEnd - headerBytes + this.#tableEnd;
+    return this.#payloadEnd - headerBytes + this.#tableEnd + this.#synced.size * offsetEntryBytes;
+  }
+
+  get #freeBytes(): number {
+    return this.capacity - headerBytes - this.usedBytes;
+  }
+
+  /** Bytes of the client's batches. Valid only in the newest group. */
+  bytesOf(client: WalClient): number {
+    return client.group === this && this.clients[client.slot] === client ? client.groupBytes : 0;
   }
 
   /**
@@ -97,7 +112,7 @@ export class WalGroup {
     const first = this.#payloadEnd;
     const epoch = batchLeaderEpoch(bytes, start);
     const joins = this.#lastAppendClient === client && this.#lastAppendEpoch === epoch;
-    let room = this.capacity - this.#payloadEnd - this.#tableEnd - (joins ? 0 : appendEntryBytes);
+    let room = this.#freeBytes - (joins ? 0 : appendEntryBytes);
     let end = start;
     let count = 0;
     while (end < bytes.byteLength) {
@@ -115,6 +130,7 @@ export class WalGroup {
     const nextOffset = batchBaseOffset(this.#bytes, last) + batchLastOffsetDelta(this.#bytes, last) + 1;
     const slot = this.#slotOf(client);
     this.acks[slot] = nextOffset;
+    client.groupBytes += end - start;
     if (nextOffset > (this.pins[slot] as number)) this.pins[slot] = nextOffset;
     return end;
   }
@@ -122,11 +138,20 @@ export class WalGroup {
   /** Adds an entry without batches. Returns false when it does not fit. `number` counts such entries. */
   control(client: WalClient, kind: 2 | 3 | 4, at: number, number: number): boolean {
     const length = kind === entryKind.drop ? dropEntryBytes : offsetEntryBytes;
-    if (this.#payloadEnd + this.#tableEnd + length > this.capacity) return false;
+    if (length > this.#freeBytes) return false;
     this.#writeEntry(kind, client, length);
     if (kind !== entryKind.drop) writeUint64(this.#tableView, this.#tableEnd - 8, at);
     this.#lastAppendClient = undefined;
     this.lastControl = number;
+    return true;
+  }
+
+  /** Notes that the segments are durable below `end`. Returns false when the entry does not fit. */
+  synced(client: WalClient, end: number): boolean {
+    if (!this.#synced.has(client) && offsetEntryBytes > this.#freeBytes) return false;
+    this.#synced.set(client, end);
+    const slot = this.#slotOf(client);
+    this.pins[slot] = Math.max(this.pins[slot] as number, end);
     return true;
   }
 
@@ -136,6 +161,7 @@ export class WalGroup {
     if (slot < 0) return;
     if ((this.acks[slot] as number) > end) this.acks[slot] = end;
     if ((this.pins[slot] as number) > end) this.pins[slot] = end;
+    if ((this.#synced.get(client) ?? 0) > end) this.#synced.set(client, end);
   }
 
   /** The client was dropped: clears its acknowledged offset and its pin. */
@@ -144,6 +170,7 @@ export class WalGroup {
     if (slot < 0) return;
     this.acks[slot] = -1;
     this.pins[slot] = -1;
+    if (this.#synced.has(client)) this.#synced.set(client, 0);
   }
 
   /** Completes the group with its header and returns the bytes to write. */
@@ -152,14 +179,15 @@ export class WalGroup {
     crc32c: Crc32c,
   ): Uint8Array {
     const tableStart = this.#payloadEnd;
-    const end = tableStart + this.#tableEnd;
+    const end = headerBytes + this.usedBytes;
     const groupBytes = this.paddedBytes;
     assert(groupBytes <= this.capacity, 'a group fits into its memory');
     this.#bytes.set(this.#table.subarray(0, this.#tableEnd), tableStart);
+    if (this.#synced.size > 0) this.#writeSynced(tableStart + this.#tableEnd);
     this.#bytes.fill(0, end, groupBytes);
     const header: WalHeader = {
       payloadBytes: tableStart - headerBytes,
-      tableBytes: this.#tableEnd,
+      tableBytes: end - tableStart,
       entryCount: this.entryCount,
       groupBytes,
       generation: place.generation,
@@ -171,7 +199,18 @@ export class WalGroup {
     return this.#bytes.subarray(0, groupBytes);
   }
 
+  #writeSynced(start: number): void {
+    let at = start;
+    for (const [{ key }, offset] of this.#synced) {
+      this.#bytes[at] = entryKind.synced;
+      this.#bytes.set(key, at + 1);
+      at += offsetEntryBytes;
+      writeUint64(this.#view, at - 8, offset);
+    }
+  }
+
   clear(): void {
+    if (this.#synced.size > 0) this.#synced.clear();
     this.clients.length = 0;
     this.acks.length = 0;
     this.pins.length = 0;
@@ -224,6 +263,7 @@ export class WalGroup {
     // `client.group` and `client.slot` cache the slot in the client's last group. They are stale when that group was cleared.
     if (client.group === this && this.clients[client.slot] === client) return client.slot;
     client.group = this;
+    client.groupBytes = 0;
     client.slot = this.clients.length;
     this.clients.push(client);
     this.acks.push(-1);

@@ -57,6 +57,7 @@ export class WalHistory {
   #note(own: WalPins, entry: WalEntry): void {
     const key = walKey(entry.topicId, entry.partition);
     if (entry.kind === 'append') own.set(key, Math.max(entry.nextOffset, own.get(key) ?? -1));
+    if (entry.kind === 'synced') own.set(key, Math.max(entry.offset, own.get(key) ?? -1));
     if (entry.kind !== 'truncate' && entry.kind !== 'drop') return;
     for (const pins of this.pins) {
       const pin = pins.get(key);

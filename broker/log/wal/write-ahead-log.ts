@@ -89,6 +89,7 @@ export class WriteAheadLog {
   #commitAsked = false;
   #pendingBytes = 0;
   #controls = 0;
+  #durableControls = 0;
   #idleWaiters: (() => void)[] = [];
 
   private constructor(options: WalOptions, files: readonly WalFile[], history: WalHistory) {
@@ -172,7 +173,7 @@ export class WriteAheadLog {
     await tail.file.sync();
     this.#sequence = lastHeader.sequence;
     this.#ring.followOn(lastHeader);
-    this.#controls = 1;
+    this.#durableControls = this.#controls = 1;
     this.#ring.keep(live, pins, this.#clients);
     this.#state = 'open';
   }
@@ -189,7 +190,12 @@ export class WriteAheadLog {
   client(topicId: TopicId, partition: PartitionId, onDurable: (nextOffset: Offset) => void): WalClient {
     const key = walKey(topicId, partition);
     let client = this.#clients.get(key);
-    if (client === undefined) this.#clients.set(key, (client = new WalClient(topicId, partition, onDurable)));
+    if (client === undefined) {
+      client = new WalClient(topicId, partition, onDurable);
+      // The partition may just have been dropped.
+      client.lastTruncation = this.#controls;
+      this.#clients.set(key, client);
+    }
     client.onDurable = onDurable;
     return client;
   }
@@ -217,6 +223,23 @@ export class WriteAheadLog {
     this.#ring.truncate(client, end);
     for (const group of this.#pendingGroups()) group.truncate(client, end);
     this.#control(client, entryKind.truncate, { at: end, onDurable });
+    client.lastTruncation = this.#controls;
+  }
+
+  /** Records that the partition's segments are durable below `end`. The entry stays until a checkpoint has reached that offset. */
+  synced(client: WalClient, end: Offset): void {
+    if (!this.#accepts(client)) return;
+    const used = this.#open.usedBytes;
+    if (this.#open.synced(client, end)) this.#pendingBytes += this.#open.usedBytes - used;
+    else {
+      this.#seal(0);
+      this.synced(client, end);
+    }
+  }
+
+  /** Bytes of the partition's batches in the open group. */
+  openBytes(client: WalClient): number {
+    return this.#open.bytesOf(client);
   }
 
   startOffset(client: WalClient, start: Offset, onDurable?: () => void): void {
@@ -299,6 +322,11 @@ export class WriteAheadLog {
   /** Call this before a checkpoint reads what it makes durable, and pass the result to `release` after the checkpoint. */
   mark(): number {
     return this.#controls;
+  }
+
+  /** The highest `mark` whose entries are all durable. */
+  get durableMark(): number {
+    return this.#durableControls;
   }
 
   /** Frees the oldest files whose entries a checkpoint covers. `recoveryPoint` returns undefined for a deleted partition. */
@@ -412,6 +440,7 @@ export class WriteAheadLog {
       const oldest = this.#queue.shift();
       assert(oldest === group, 'groups become durable in their order');
       this.#pendingBytes -= group.usedBytes;
+      this.#durableControls = Math.max(this.#durableControls, group.lastControl);
       assert(
         this.#queue.length > 0 || this.#pendingBytes === this.#open.usedBytes,
         'the pending bytes are those of the pending groups',

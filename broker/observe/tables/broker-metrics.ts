@@ -260,6 +260,7 @@ export const storageMetrics: Readonly<
     | 'walUsed'
     | 'walSize'
     | 'walPending'
+    | 'walBypassed'
     | 'checkpoints'
     | 'diskState'
     | 'quarantined'
@@ -288,7 +289,14 @@ export const storageMetrics: Readonly<
   walBytes: counter('caudal_wal_written_bytes_total', 'Bytes written to the write-ahead log.'),
   walUsed: gauge('caudal_wal_used_bytes', 'Bytes of the write-ahead log whose segments are not yet durable.'),
   walSize: gauge('caudal_wal_size_bytes', 'Size of the write-ahead log.'),
-  walPending: gauge('caudal_wal_pending_bytes', 'Bytes that are not durable in the write-ahead log yet.'),
+  walPending: gauge(
+    'caudal_wal_pending_bytes',
+    'Bytes that wait for the write-ahead log, or for the sync that replaces it.',
+  ),
+  walBypassed: counter(
+    'caudal_wal_bypassed_bytes_total',
+    'Bytes of large writes that became durable without the write-ahead log.',
+  ),
   checkpoints: counter('caudal_checkpoints_total', 'Completed checkpoints of the logs.'),
   diskState: gauge('caudal_disk_state', '1 for the current state of the disk of the folder.', [
     'directory',

@@ -413,4 +413,14 @@ export const brokerLogConfigDefinitions = [
     documentation:
       'Size of each file of the write-ahead log, rounded up to 4 KiB. Smaller files shorten the first start and need less space, but cause more checkpoints.',
   },
+  {
+    name: 'log.wal.bypass.bytes',
+    type: 'int',
+    default: '131072',
+    valid: { min: 0 },
+    importance: 'low',
+    scope: 'cluster-wide',
+    documentation:
+      'If this many bytes of a durable partition wait for the disk, they are synced in their segment, without a copy in the write-ahead log. It needs level 1 of the feature `caudal.wal.version`. With 0, all batches use the write-ahead log.',
+  },
 ] as const;

@@ -1,0 +1,37 @@
+// The facts about a partition that a start has from the checkpoints and the write-ahead log, before it opens the folder.
+
+import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
+import type { SegmentContext } from '../segment/segment.ts';
+import type { RecoveryReads } from './recovery-reads.ts';
+
+export interface OpenPartitionOptions {
+  /** See `KeptStore.detach`. */
+  readonly detachKept?: (baseOffset: number, offset: number) => Promise<void> | undefined;
+  readonly context: SegmentContext;
+  readonly reads: RecoveryReads;
+  readonly clean: boolean;
+  /**
+   * The first segment may begin after `logStartOffset`. The checkpoint with the real start is lost, or another program wrote the
+   * folder, which may delete segments before the new start is durable.
+   */
+  readonly mayStartLater: boolean;
+  readonly point: RecoveryPoint | undefined;
+  /** Recovery point if `point` is undefined, from Kafka's checkpoint. */
+  readonly recoveryOffset: number | undefined;
+  /** The lowest offset at which the log was truncated after its last checkpoint; Infinity if it was not. */
+  readonly truncatedTo: number;
+  /** The write-ahead log says that the segments were durable below this offset. */
+  readonly syncedOffset?: number | undefined;
+  /** The write-ahead log has all records that follow a truncation after the last checkpoint. */
+  readonly isLogged: boolean;
+  /** The durable log start offset; 0 when none was stored. */
+  readonly logStartOffset: number;
+}
+
+/** Everything below was durable at the last checkpoint. */
+export const durableEnd = ({ point, recoveryOffset }: OpenPartitionOptions): number =>
+  point?.offset ?? recoveryOffset ?? 0;
+
+/** A scan that ends below this offset has found damage. 0 if those records are deleted, because their segments may be gone. */
+export const syncedEnd = ({ syncedOffset = 0, logStartOffset }: OpenPartitionOptions): number =>
+  syncedOffset > logStartOffset ? syncedOffset : 0;

@@ -1,0 +1,177 @@
+// Large runs of batches bypass the write-ahead log: they become durable by a sync of their segment, so the disk gets them once.
+//
+// Rules:
+// 1. A checkpoint has covered the folder of the log (checkpoint-cover.ts).
+// 2. That checkpoint also covers its last truncation.
+// 3. No batch enters the write-ahead log while an earlier one is neither synced nor in it. So later batches join the run, whatever
+//    their size. One sync is in flight for each log. If the rest is small at its end, the rest is copied into the write-ahead log.
+// 4. The folder is synced before records of a new segment are acknowledged.
+// 5. A truncation and a stop wait for the run.
+// 6. Unsynced bytes count for back-pressure.
+// 7. After each sync, the write-ahead log gets the synced offset. A recovery reports an invalid batch below it as damage.
+
+import { assert } from '../../common/base/assert.ts';
+import type { Offset } from '../../common/base/brand.ts';
+import { releaseChunks } from '../../common/base/chunk.ts';
+import { DiskError } from '../../common/port/disk.ts';
+import type { DiskHealth } from './disk-health.ts';
+import { nextOffsetOf, readTail } from './read/log-reader.ts';
+import type { Segment } from './segment/segment.ts';
+import type { StoredPartition, WritePath } from './stored-partition.ts';
+import type { WriteAheadLog } from './wal/write-ahead-log.ts';
+
+/** The syncs share the thread pool with the write-ahead log. A log that waits gets a larger run. */
+const syncsMax = 4;
+
+/** The parts of `LogStore` that the bypass uses. */
+interface BypassingStore {
+  readonly wal: WriteAheadLog;
+  askForCheckpoint(): void;
+}
+
+/** The batches of a log that are neither synced nor in the write-ahead log. */
+interface UnsyncedRun {
+  readonly stored: StoredPartition;
+  readonly ended: PromiseWithResolvers<void>;
+  end: Offset;
+  bytes: number;
+  batches: number;
+}
+
+export class WalBypass {
+  readonly #store: BypassingStore;
+  readonly #health: DiskHealth;
+  readonly #runs = new Map<StoredPartition, UnsyncedRun>();
+  /** The runs that wait for a sync, oldest first. */
+  readonly #waiting = new Set<UnsyncedRun>();
+  /** Their names are durable, and those of all earlier segments. `namesDirty` cannot tell: a checkpoint clears it before its sync. */
+  readonly #named = new WeakSet<Segment>();
+  #syncs = 0;
+  /** Minimum size of a run. With Infinity, none begins. */
+  bytesMin: number = Infinity;
+  /** Bytes of all runs. */
+  pendingBytes = 0;
+  /** Total bytes that became durable without the write-ahead log. */
+  syncedBytes = 0;
+
+  constructor(store: BypassingStore, health: DiskHealth) {
+    this.#store = store;
+    this.#health = health;
+  }
+
+  /** Chooses the path for the pending batches of a log that uses the write-ahead log. */
+  pathOf(stored: StoredPartition): WritePath {
+    const { wal } = this.#store;
+    const client = stored.walClient!;
+    const hasRun = this.#runs.has(stored);
+    // Many small producers can fill a group without a large turn.
+    if (!hasRun && stored.log.pendingBytes + wal.openBytes(client) < this.bytesMin) return 'wal';
+    if (stored.cover.holds(client) && !wal.isStalled) return 'bypass';
+    if (this.#health.state === 'online') this.#store.askForCheckpoint();
+    // Usually the disk is full. Neither path is safe until the run has ended.
+    return hasRun ? 'none' : 'wal';
+  }
+
+  /** Adds the batches that the log has just written, before it releases them. */
+  add(stored: StoredPartition): void {
+    const { writtenOffset: end, pendingBytes, pendingBatches } = stored.log;
+    let run = this.#runs.get(stored);
+    if (run === undefined) {
+      run = { stored, ended: Promise.withResolvers(), end, bytes: 0, batches: 0 };
+      this.#runs.set(stored, run);
+      this.#waiting.add(run);
+    }
+    run.end = end;
+    run.bytes += pendingBytes;
+    run.batches += pendingBatches;
+    this.pendingBytes += pendingBytes;
+  }
+
+  /** Call it after all writes of a turn, because a write into the page cache may block during a sync. */
+  startSyncs(): void {
+    if (this.#waiting.size === 0) return;
+    for (const run of this.#waiting) {
+      if (this.#syncs === syncsMax) return;
+      this.#waiting.delete(run);
+      void this.#sync(run);
+    }
+  }
+
+  /** Undefined if the log has no run. Never rejects. */
+  untilEnded(stored: StoredPartition): Promise<void> | undefined {
+    return this.#runs.get(stored)?.ended.promise;
+  }
+
+  /** The same for all logs. */
+  untilIdle(): Promise<unknown> | undefined {
+    if (this.#runs.size === 0) return undefined;
+    return Promise.all(Array.from(this.#runs.values(), ({ ended }) => ended.promise));
+  }
+
+  #isServed({ log }: StoredPartition): boolean {
+    return !log.closed && this.#health.state !== 'offline';
+  }
+
+  async #sync(run: UnsyncedRun): Promise<void> {
+    const { stored, end, bytes, batches } = run;
+    const { wal } = this.#store;
+    const { truncations } = stored.log;
+    this.#syncs++;
+    await this.#syncFiles(stored, end);
+    this.#syncs--;
+    if (!this.#isServed(stored)) {
+      this.#end(run);
+      return this.startSyncs();
+    }
+    assert(stored.log.truncations === truncations, 'a log is not truncated during the sync of its run');
+    run.bytes -= bytes;
+    run.batches -= batches;
+    this.pendingBytes -= bytes;
+    this.syncedBytes += bytes;
+    wal.synced(stored.walClient!, end);
+    if (wal.needsRelease(run.bytes)) this.#store.askForCheckpoint();
+    if (run.bytes === 0 || this.#logRest(run, end)) this.#end(run);
+    else this.#waiting.add(run);
+    this.startSyncs();
+    stored.advanceDurable(end);
+    wal.commit();
+  }
+
+  /** A recovery reaches the run only through all batches since the recovery point. So their segments are synced too. */
+  async #syncFiles(stored: StoredPartition, end: Offset): Promise<void> {
+    const { log } = stored;
+    const last = log.segmentIndexFor(end - 1);
+    const segments = log.segments.slice(Math.min(log.segmentIndexFor(log.recoveryPoint), last), last + 1);
+    const newest = segments.at(-1)!;
+    try {
+      for (const segment of segments) if (this.#isServed(stored)) await segment.syncRecords();
+      if (this.#named.has(newest) || !this.#isServed(stored)) return;
+      await log.context.disk.syncDirectory(log.directory);
+      this.#named.add(newest);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#health.goOffline(error);
+    }
+  }
+
+  /** Copies the batches from `offset` on into the write-ahead log. Returns false if they need a sync instead. */
+  #logRest({ stored, end, bytes, batches }: UnsyncedRun, offset: Offset): boolean {
+    const { wal } = this.#store;
+    if (bytes >= this.bytesMin || stored.acksAfter !== 'wal' || end !== stored.log.writtenOffset)
+      return false;
+    if (!wal.hasRoom(bytes, batches)) return false;
+    const read = readTail(stored.log, { offset, limitOffset: end, maxBytes: bytes, minOneBatch: false });
+    if (read === undefined) return false;
+    const isWhole = read.bytes > 0 && nextOffsetOf(read.parts) === end;
+    if (isWhole) for (const part of read.parts) wal.append(stored.walClient!, part);
+    releaseChunks(read.chunks);
+    return isWhole;
+  }
+
+  #end({ stored, bytes, ended }: UnsyncedRun): void {
+    this.#runs.delete(stored);
+    this.pendingBytes -= bytes;
+    assert(this.#runs.size > 0 || this.pendingBytes === 0, 'the pending bytes are those of the runs');
+    ended.resolve();
+  }
+}
