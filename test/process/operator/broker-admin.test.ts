@@ -80,6 +80,9 @@ test('settings returns the type of each setting, whether it is read-only, and th
 test('a feature level changes once, and the way back of metadata.version is rejected', async () => {
   assert.equal(await admin.setFeatureLevel(address, 'transaction.version', 1), true);
   assert.equal(await admin.setFeatureLevel(address, 'transaction.version', 1), false);
+  for (const level of [1, 0])
+    for (const isNew of [true, false])
+      assert.equal(await admin.setFeatureLevel(address, 'caudal.wal.version', level), isNew);
   await assert.rejects(admin.setFeatureLevel(address, 'metadata.version', 32), BrokerRefusal);
 });
 

@@ -20,6 +20,15 @@ export class Costs {
     sources.set(source, (sources.get(source) ?? 0) + amount);
   }
 
+  total(name: string): number {
+    return (
+      this.#bySource
+        .get(name)
+        ?.values()
+        .reduce((sum, part) => sum + part, 0) ?? 0
+    );
+  }
+
   /** Fails if a cost exceeds its limit. The message lists all costs, and the largest sources of those that are too high. */
   assertWithin(budget: Budget): void {
     const exceeded: string[] = [];

@@ -10,6 +10,7 @@ import { Workload } from './store-workload.ts';
 export interface CutStatistics {
   cuts: number;
   recoveries: number;
+  bypassedBytes: number;
 }
 
 const firstLifeSteps = 40;
@@ -36,28 +37,37 @@ interface Ended {
   readonly disk: SimDisk;
   readonly topics: Topics;
   readonly effects: number;
+  readonly bypassedBytes: number;
 }
 
 /** Runs one workload on an empty disk. Without `cut`, it ends with a clean shutdown. */
 async function runWorkload(
   seed: number,
   cut: { number: number; verdict: EffectVerdict } | undefined,
+  bypassBytes: number,
 ): Promise<Ended> {
   const prng = new Prng(seed);
   const disk = new SimDisk({ prng: prng.fork() });
   disk.faults.writeBack = 0.1;
   const topics = newTopics(prng);
+  topics.bypassBytes = bypassBytes;
   const dead = cut === undefined ? new Promise<void>(() => {}) : cutAt(disk, cut.number, cut.verdict);
   let workload: Workload | undefined;
+  let life: Life | undefined;
   await untilDead(disk, dead, async () => {
-    const life = await boot(disk, topics, prng.fork());
+    life = await boot(disk, topics, prng.fork());
     workload = new Workload(life, prng.fork());
     await workload.run(firstLifeSteps);
     if (!disk.isDead) await workload.stopCleanly();
   });
   await settle(2);
   workload?.noteAcks();
-  return { disk, topics, effects: disk.effectCount };
+  return {
+    disk,
+    topics,
+    effects: disk.effectCount,
+    bypassedBytes: life?.opened.store.bypass.syncedBytes ?? 0,
+  };
 }
 
 const verdicts = ['cut-before', 'cut-during', 'cut-after'] as const;
@@ -107,9 +117,13 @@ async function recover(ended: Ended, prng: Prng, where: string, statistics: CutS
 export type CutRun = (statistics: CutStatistics) => Promise<void>;
 
 /** Checks the workload of `seed` without a cut. Returns a run for each durable effect, at most `cutsMax`. They do not depend on each other. */
-export async function cutRunsOf(seed: number, cutsMax: number): Promise<readonly CutRun[]> {
+export async function cutRunsOf(
+  seed: number,
+  cutsMax: number,
+  bypassBytes: number = Infinity,
+): Promise<readonly CutRun[]> {
   ignorePowerCutErrors();
-  const whole = await runWorkload(seed, undefined);
+  const whole = await runWorkload(seed, undefined, bypassBytes);
   const clean = await boot(whole.disk.survivor(new Prng(seed)), whole.topics, new Prng(seed + 1));
   await checkLife(clean, `seed ${seed} after a clean stop`);
   const prng = new Prng(seed ^ 0x5eed);
@@ -119,7 +133,8 @@ export async function cutRunsOf(seed: number, cutsMax: number): Promise<readonly
     const verdict = prng.pick(['cut-before', 'cut-during', 'cut-during', 'cut-after'] as const);
     const recoveryPrng = prng.fork();
     return async (statistics) => {
-      const ended = await runWorkload(seed, { number, verdict });
+      const ended = await runWorkload(seed, { number, verdict }, bypassBytes);
+      statistics.bypassedBytes += ended.bypassedBytes;
       statistics.cuts++;
       await recover(ended, recoveryPrng, `seed ${seed} ${verdict} effect ${number}`, statistics);
     };
@@ -130,13 +145,15 @@ export async function cutRunsOf(seed: number, cutsMax: number): Promise<readonly
 export async function cutWorkloads({
   firstSeed,
   cuts,
+  bypassBytes,
 }: {
   firstSeed: number;
   cuts: number;
+  bypassBytes?: number;
 }): Promise<CutStatistics> {
-  const statistics: CutStatistics = { cuts: 0, recoveries: 0 };
+  const statistics: CutStatistics = { cuts: 0, recoveries: 0, bypassedBytes: 0 };
   for (let seed = firstSeed; statistics.cuts < cuts; seed++)
-    for (const run of await cutRunsOf(seed, cuts - statistics.cuts)) await run(statistics);
+    for (const run of await cutRunsOf(seed, cuts - statistics.cuts, bypassBytes)) await run(statistics);
   return statistics;
 }
 

@@ -13,5 +13,5 @@ export const run: Simulation = async (seed) => {
   const runs = runsByWorkload.get(workload) ?? (await cutRunsOf(workload, cutsPerWorkload));
   runsByWorkload.set(workload, runs);
   // A short workload has fewer cuts.
-  await runs[(seed - 1) % cutsPerWorkload]?.({ cuts: 0, recoveries: 0 });
+  await runs[(seed - 1) % cutsPerWorkload]?.({ cuts: 0, recoveries: 0, bypassedBytes: 0 });
 };

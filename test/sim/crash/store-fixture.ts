@@ -40,6 +40,8 @@ type TopicKind = 'durable' | 'replicated' | 'compacted';
 /** The topics in the metadata, and the simulated time. Both survive every crash. */
 export class Topics extends Map<string, Topic> {
   readonly time: { nowMs: number } = { nowMs: 0 };
+  /** The value of `log.wal.bypass.bytes` in each life. */
+  bypassBytes: number = Infinity;
 }
 
 export interface Topic {
@@ -109,6 +111,7 @@ export interface Life {
 /** Starts a store on `disk`. Rejects like `openLogStore`. */
 export async function boot(disk: SimDisk, topics: Topics, prng: Prng): Promise<Life> {
   disk.faults.slowWrite = 0.3;
+  if (topics.bypassBytes < Infinity) disk.faults.slowSync = 0.3;
   const clock = new SimClock(topics.time);
   const random = new SimRandom(prng);
   disk.makeDirectory(directory);
@@ -151,6 +154,7 @@ export async function boot(disk: SimDisk, topics: Topics, prng: Prng): Promise<L
       return undefined;
     },
   });
+  opened.store.bypass.bytesMin = topics.bypassBytes;
   const limits = {
     indexBytesMax: 1 << 16,
     checkpointBytes: 40_000,

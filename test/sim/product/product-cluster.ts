@@ -1,7 +1,9 @@
 /** Three or five whole brokers with a bucket, their clients, and the administrator. */
+import { walVersion } from '../../../broker/core/metadata/features.ts';
 import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
+import { setFeatureLevel } from '../../../client/admin/features.ts';
 import { Cluster } from '../../../client/cluster.ts';
 import { FaultyCluster, orders } from '../cluster/faulty-cluster.ts';
 import { brokerPort } from '../world/sim-broker.ts';
@@ -31,7 +33,7 @@ import {
 } from './queue/queue-rules.ts';
 import { brokersInRacks, locationSettings } from './racks.ts';
 import { Registry } from './registry/registry.ts';
-import type { Fixture } from './fixture.ts';
+import { type Fixture, insist } from './fixture.ts';
 import { type Setup, shortPeriodMs } from './setup.ts';
 
 function settingsOf({ features, hasFewCopies }: Setup): string[] {
@@ -42,6 +44,7 @@ function settingsOf({ features, hasFewCopies }: Setup): string[] {
     'caudal.remote.heartbeat.ms=1000',
     ...(features.has('queue') ? shareBrokerSettings : []),
     ...(features.has('registry') ? [withRegistry] : []),
+    ...(features.has('written once') ? ['log.wal.bypass.bytes=100'] : []),
     ...(features.has('undelete') ? ['caudal.topic.undelete.ms=3600000'] : []),
     ...(features.has('frequent points') ? ['caudal.remote.interval.ms=5000'] : []),
     ...(features.has('short periods')
@@ -90,6 +93,8 @@ export class ProductCluster extends FaultyCluster implements Fixture {
   /** Each entry has the addresses of a follower and of its leader. */
   readonly #blockedLinks = new Set<string>();
   #nextHost = 11;
+  /** The bytes that were counted for each process. */
+  readonly #bypassedBytes = new WeakMap<object, number>();
 
   constructor({ world, note, count, sent, account }: ProductRunParts, setup: Setup, second?: SecondCluster) {
     const server = second === undefined ? world.addBucket() : new SimBucket(world.timers, world.prng.fork());
@@ -136,6 +141,16 @@ export class ProductCluster extends FaultyCluster implements Fixture {
     this.ledger.check();
     this.#registry?.model.check();
     this.agreement.check();
+    if (this.setup.features.has('written once')) this.#countBypasses();
+  }
+
+  #countBypasses(): void {
+    for (const { serving } of this.servers) {
+      const bypass = serving?.storage.store.bypass;
+      if (bypass === undefined || bypass.syncedBytes === (this.#bypassedBytes.get(bypass) ?? 0)) continue;
+      this.#bypassedBytes.set(bypass, bypass.syncedBytes);
+      this.count('run that is written once');
+    }
   }
 
   blockReplication(follower: SimMachine, leader: SimMachine): () => void {
@@ -188,6 +203,15 @@ export class ProductCluster extends FaultyCluster implements Fixture {
 
   override replaceMember(): void {
     this.desk.queue?.replaceWorker();
+  }
+
+  override async untilFormed(): Promise<void> {
+    await super.untilFormed();
+    if (!this.setup.features.has('written once')) return;
+    await insist(this, `raise ${walVersion}`, async () => {
+      await setFeatureLevel(this.desk.cluster, { name: walVersion, level: 1, validateOnly: false });
+      return true;
+    });
   }
 
   async begin(): Promise<void> {

@@ -14,6 +14,7 @@ import {
   runWithRacks,
   runWithRegistry,
   runWithTopicChanges,
+  runWrittenOnce,
 } from './run.ts';
 
 const seedsByDefault = 10;
@@ -24,6 +25,7 @@ const firstSeed = seedOfRun(1);
 const requiredCases = [
   'record from the bucket',
   'aborted transaction',
+  'run that is written once',
   'commit of the consumer group',
   'accept',
   'release',
@@ -89,6 +91,7 @@ test(`no record is lost, replaced or skipped unless a command has said so (${see
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithKeptRecords, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithTopicChanges, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRacks, all.slice(0, 1))),
+      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWrittenOnce, all.slice(0, 1))),
     );
   const totals = new Map<string, number>();
   for (const [name, count] of results.flatMap(({ cases }) => [...cases]))

@@ -86,6 +86,18 @@ export const runWithKeptRecords = (seed: number): Promise<ProductRun> =>
 export const runWithTopicChanges = (seed: number): Promise<ProductRun> =>
   run(seed, ['compacted', 'group', 'undelete', 'kill', 'fold', 'delete a topic']);
 
+/** Leaders and followers write large runs once, while machines and disks fail. */
+export const runWrittenOnce = (seed: number): Promise<ProductRun> =>
+  run(seed, [
+    'written once',
+    'transactions',
+    'undelete',
+    'power cut during a write',
+    'full disk',
+    'delete records',
+    'delete a topic',
+  ]);
+
 /** Racks and machines fail, and a restore places the replicas in them. */
 export const runWithRacks = (seed: number): Promise<ProductRun> =>
   run(seed, ['racks', 'tiered', 'group', 'add partitions', 'restore the newest point']);

@@ -44,6 +44,10 @@ const registryChance = 0.3;
 /** Turns a seed into the seed of this choice. */
 const registrySalt = 0x5c4e_3a00;
 
+/** Runs of a few batches bypass the write-ahead log. Three of four seeds from this one on have it, so lower stored seeds keep their runs. */
+const writtenOnce = 'written once';
+const writtenOnceSeedMin = 1_000_000;
+
 /** A second cluster mirrors the first one. `mirror/mirror-setup.ts` chooses the rest. */
 const mirror = 'mirror';
 const mirrorChance = 0.25;
@@ -64,6 +68,7 @@ type UsualFeature = keyof typeof featureChances;
 export type Feature =
   | UsualFeature
   | typeof oldClients
+  | typeof writtenOnce
   | typeof registry
   | typeof mirror
   | typeof splitFrames
@@ -99,6 +104,7 @@ const usualFeatures = Object.keys(featureChances) as UsualFeature[];
 export const allFeatures: readonly Feature[] = [
   ...usualFeatures,
   oldClients,
+  writtenOnce,
   registry,
   mirror,
   splitFrames,
@@ -140,6 +146,7 @@ export function setupOf(prng: Prng, choices: Choices, words: readonly string[]):
     if (isChosen(new Prng(seed), wishes, name, chance)) features.add(name);
   };
   choose(oldClients, ~prng.seed, oldClientsChance);
+  choose(writtenOnce, prng.seed, prng.seed >= writtenOnceSeedMin && prng.seed % 4 !== 0 ? 1 : 0);
   choose(registry, prng.seed ^ registrySalt, registryChance);
   // The oldest consumers cannot get a record that exceeds their limit.
   if (features.has('large records')) features.delete(oldClients);

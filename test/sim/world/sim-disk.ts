@@ -50,6 +50,8 @@ export interface SimDiskOptions {
 export interface DiskFaults extends FileFaults {
   /** A durable write completes some turns later, after others that were started later. For disks without timers. */
   slowWrite: number;
+  /** The same for the sync of a file or a folder. */
+  slowSync: number;
 }
 
 /** The machine has no power. A real program never sees this error. */
@@ -66,6 +68,7 @@ export class SimDisk implements Disk, FileDevice {
     readBitFlip: 0,
     writeBack: 0,
     slowWrite: 0,
+    slowSync: 0,
     syncFailures: 0,
     writeFailures: 0,
   };
@@ -314,8 +317,9 @@ export class SimDisk implements Disk, FileDevice {
   }
 
   async #turns(kind: EffectKind | 'read'): Promise<void> {
-    const { slowWrite } = this.faults;
-    const isSlow = kind === 'write-durable' && slowWrite > 0 && this.prng.chance(slowWrite);
+    const { slowWrite, slowSync } = this.faults;
+    const chance = kind === 'write-durable' ? slowWrite : slowSync;
+    const isSlow = kind !== 'read' && chance > 0 && this.prng.chance(chance);
     for (let turns = isSlow ? this.prng.between(2, slowTurnsMax) : 1; turns > 0; turns--)
       await Promise.resolve();
   }

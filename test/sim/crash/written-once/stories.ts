@@ -1,0 +1,258 @@
+// Stories about runs that bypass the write-ahead log. Each one puts a slow call, a fault or damage where random cuts seldom do.
+
+import assert from 'node:assert/strict';
+import { FlushScheduler } from '../../../../broker/host/replication/flush-scheduler.ts';
+import type { LogConfig } from '../../../../broker/log/log-config.ts';
+import type { LogStore } from '../../../../broker/log/log-store.ts';
+import { segmentName } from '../../../../broker/log/segment/segment.ts';
+import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
+import { batchOfBytes } from '../../../support/wire/batch.ts';
+import { Follower } from '../../log/follower.ts';
+import type { SimDisk } from '../../world/sim-disk.ts';
+import { SimWorld } from '../../world/sim-world.ts';
+import { newTopic, partitionOf, settle } from '../store-fixture.ts';
+
+/** The batches of `fillWriteAheadFile` are below the threshold. */
+const bypassBytes = 16_000;
+const large = batchOfBytes(17_000);
+const small = batchOfBytes(500);
+const oneBatchEach = { segmentBytes: large.length };
+const segmentPath = (base: number): string => `/data/t-0/${segmentName(base)}.log`;
+const storeOf = ({ life }: Follower): LogStore => life.opened.store;
+const holdSyncs = (follower: Follower): (() => void) => follower.hold((kind) => kind === 'sync');
+
+async function start(config: Partial<LogConfig> = {}): Promise<Follower> {
+  const follower = await Follower.start(config);
+  storeOf(follower).bypass.bytesMin = follower.topics.bypassBytes = bypassBytes;
+  return follower;
+}
+
+/** A checkpoint covers offset 0, and offset 1 has bypassed the write-ahead log. */
+async function bypassing(config: Partial<LogConfig> = {}): Promise<Follower> {
+  const follower = await start(config);
+  await follower.copy(0, 0, small);
+  await follower.checkpoint();
+  await follower.copy(1, 0, large);
+  assert.equal(storeOf(follower).bypass.syncedBytes, large.length, 'the large batch is written once');
+  return follower;
+}
+
+async function assertKept(follower: Follower, end: number): Promise<void> {
+  await settle();
+  const { acknowledgeableOffset } = follower.stored;
+  await follower.loseUnsynced();
+  const lost = 'acknowledged records are lost';
+  assert.deepEqual([...follower.life.opened.damaged], [], lost);
+  assert.ok(follower.stored.log.logEndOffset >= acknowledgeableOffset, lost);
+  assert.equal(acknowledgeableOffset, end, 'the acknowledged offset');
+}
+
+function flipLastByte(disk: SimDisk): void {
+  const bytes = disk.readFile(segmentPath(0));
+  disk.open(segmentPath(0), 'write').writeSync([Uint8Array.of(~bytes.at(-1)!)], bytes.length - 1);
+}
+
+/** The start reports the damage and changes no segment. So does the next one, when the write-ahead log has moved on. */
+async function assertFound(follower: Follower, damage: (disk: SimDisk) => void): Promise<void> {
+  const sizes = (): number[] =>
+    follower.disk.inspect((path) => /t-0\/\d+\.log$/.test(path)).map(({ length }) => length);
+  let damaged: number[] = [];
+  follower.damage = (disk) => {
+    damage(disk);
+    damaged = sizes();
+  };
+  await follower.loseUnsynced();
+  assert.ok(follower.life.opened.damaged.has('t-0'), 'the damage is not reported');
+  assert.deepEqual(sizes(), damaged, 'the damaged log is truncated');
+  follower.damage = () => undefined;
+  for (let files = 0; files < 3; files++) {
+    await follower.fillWriteAheadFile();
+    await follower.checkpoint();
+  }
+  await follower.kill();
+  assert.ok(follower.life.opened.damaged.has('t-0'), 'the damage is forgotten');
+}
+
+export const stories: Readonly<Record<string, () => Promise<void>>> = {
+  async 'a checkpoint from before the folder does not allow a bypass'() {
+    const follower = await start();
+    await follower.checkpoint();
+    await follower.copy(0, 0, large);
+    await assertKept(follower, 1);
+  },
+
+  async 'a large batch after a truncation survives'() {
+    const follower = await bypassing();
+    await follower.truncate(1);
+    await follower.copy(1, 1, large);
+    await assertKept(follower, 2);
+  },
+
+  async 'a checkpoint does not cover the entry of a full disk that is still in flight'() {
+    const follower = await bypassing();
+    const release = follower.hold((kind) => kind === 'write-durable');
+    follower.disk.capacityBytes = follower.disk.usedBytes + 100;
+    await follower.copy(2, 0, large);
+    follower.disk.capacityBytes = Infinity;
+    await follower.checkpoint();
+    release();
+    await follower.copy(2, 0, large);
+    await assertKept(follower, 3);
+  },
+
+  async 'after a failed write, a log refuses batches until its run has ended'() {
+    const follower = await bypassing();
+    const release = holdSyncs(follower);
+    await follower.copy(2, 0, large);
+    follower.disk.capacityBytes = follower.disk.usedBytes + 100;
+    await follower.copy(3, 0, large);
+    follower.disk.capacityBytes = Infinity;
+    await follower.copy(3, 0, small);
+    assert.equal(follower.stored.log.logEndOffset, 3, 'the batch is refused');
+    release();
+    await settle();
+    const { syncedBytes, size } = follower.stored.log.active;
+    assert.ok(syncedBytes < size, 'the rollback still needs a sync');
+    await follower.copy(3, 0, large);
+    await assertKept(follower, 4);
+  },
+
+  async 'a former leader keeps a large batch of an earlier epoch'() {
+    const follower = await bypassing();
+    follower.stored.log.beginEpoch(5 as LeaderEpoch);
+    await follower.checkpoint();
+    await follower.truncate(2);
+    await follower.copy(2, 4, large);
+    await assertKept(follower, 3);
+  },
+
+  async 'a small batch does not overtake a run'() {
+    const follower = await bypassing();
+    holdSyncs(follower);
+    await follower.copy(2, 0, large);
+    await follower.copy(3, 0, small);
+    await assertKept(follower, 2);
+  },
+
+  async 'a small rest returns to the write-ahead log'() {
+    const follower = await bypassing();
+    const release = holdSyncs(follower);
+    await follower.copy(2, 0, large);
+    await follower.copy(3, 0, small);
+    holdSyncs(follower);
+    release();
+    await assertKept(follower, 4);
+  },
+
+  async 'small batches that fill a write group begin a run'() {
+    const follower = await bypassing();
+    follower.hold((kind) => kind === 'write-durable');
+    for (let offset = 2; offset < 7; offset++) await follower.copy(offset, 0, batchOfBytes(5000));
+    await assertKept(follower, 7);
+  },
+
+  async 'a run in a new segment waits for its name, also during a checkpoint'() {
+    const follower = await bypassing({ segmentBytes: large.length + small.length });
+    await follower.copy(2, 0, small);
+    follower.hold((kind) => kind === 'sync-directory');
+    void follower.checkpoint();
+    await settle();
+    await follower.copy(3, 0, large);
+    await assertKept(follower, 3);
+  },
+
+  async 'a truncation waits for a slow sync'() {
+    const follower = await bypassing();
+    const release = holdSyncs(follower);
+    await follower.copy(2, 0, large);
+    const truncation = follower.truncate(1);
+    await settle();
+    release();
+    await truncation;
+    await assertKept(follower, 1);
+  },
+
+  async 'a stop waits for a slow sync'() {
+    const follower = await bypassing();
+    const release = holdSyncs(follower);
+    await follower.copy(2, 0, large);
+    const closing = storeOf(follower).close();
+    await settle();
+    release();
+    await closing;
+    await assertKept(follower, 3);
+  },
+
+  async 'a failed sync takes the disk offline and acknowledges nothing'() {
+    const follower = await bypassing();
+    follower.disk.faults.syncFailures = 1;
+    await follower.copy(2, 0, large);
+    assert.equal(storeOf(follower).state, 'offline');
+    await assertKept(follower, 2);
+  },
+
+  async 'four syncs run at a time, and all unsynced bytes hold producers back'() {
+    const follower = await start();
+    const store = storeOf(follower);
+    const flushes = new FlushScheduler(store, new SimWorld(1).machine('10.0.0.1').ports.timers);
+    const { config } = follower.stored.log;
+    const logs = Array.from('abcdef', (name) =>
+      partitionOf(follower.life, { ...newTopic(follower.prng, name, 'durable'), config }),
+    );
+    const write = (batch: Uint8Array): Promise<void> => {
+      for (const stored of logs) store.append(stored, batch, undefined, 0 as LeaderEpoch);
+      store.endOfTurn();
+      return settle();
+    };
+    await write(small);
+    await follower.checkpoint();
+    let syncs = 0;
+    const release = follower.hold((kind) => kind === 'sync' && ++syncs > 0);
+    await write(large);
+    assert.equal(syncs, 4);
+    assert.equal(flushes.pendingBytes, 6 * large.length, 'unsynced bytes do not count');
+    release();
+    await settle();
+    assert.equal(flushes.pendingBytes, 0);
+    for (const stored of logs) assert.equal(stored.durableOffset, 2);
+  },
+
+  async 'a producer whose batches are all deleted gets no outdated state'() {
+    const follower = await bypassing(oneBatchEach);
+    const producer = { producerId: 7, producerEpoch: 0 };
+    await follower.copy(2, 0, batchOfBytes(500, { ...producer, baseSequence: 0 }));
+    await follower.copy(3, 0, batchOfBytes(17_000, { ...producer, baseSequence: 1 }));
+    await follower.copy(4, 0, large);
+    await storeOf(follower).deleteRecordsBefore(follower.stored, 4 as Offset, 'delete-records');
+    await assertKept(follower, 5);
+    assert.equal(follower.stored.log.producers.get(7), undefined, 'the producer has an outdated state');
+  },
+
+  'a flipped byte in a run is damage': async () => assertFound(await bypassing(), flipLastByte),
+
+  'a lost end of a run is damage': async () =>
+    assertFound(await bypassing(), (disk) => disk.open(segmentPath(0), 'write').truncate(small.length)),
+
+  async 'a lost segment between two runs is damage'() {
+    const follower = await bypassing(oneBatchEach);
+    await follower.copy(2, 0, large);
+    await assertFound(follower, (disk) => disk.remove(segmentPath(1)));
+  },
+
+  async 'a checkpoint that began before a run does not recycle its entry'() {
+    const follower = await bypassing();
+    let held = 0;
+    const release = follower.hold((kind) => kind === 'sync' && held++ === 0);
+    const checkpoint = follower.checkpoint();
+    await settle();
+    await follower.copy(2, 0, large);
+    await follower.fillWriteAheadFile();
+    // Now only the entry of the run keeps the first file.
+    storeOf(follower).drop(storeOf(follower).get('other', 0)!, 'topic-deleted');
+    follower.topics.delete('other');
+    release();
+    await checkpoint;
+    await follower.fillWriteAheadFile();
+    await assertFound(follower, flipLastByte);
+  },
+};
