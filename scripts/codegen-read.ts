@@ -18,6 +18,14 @@ import {
 } from './codegen-types.ts';
 import { type Field } from './protocol-grammar.ts';
 
+/** The value of a tagged field that was not sent. Most are not, and a literal costs less than the factory of a structure. */
+function absentValue(context: Context, field: Field): string {
+  if (field.array || field.fields.length === 0 || field.defaultText !== undefined)
+    return defaultOf(context, field);
+  const members = field.fields.filter(({ isOld }) => !isOld);
+  return `{ ${members.map((member) => `${member.name}: ${defaultOf(context, member)}`).join(', ')} }`;
+}
+
 function readScalar(context: Context, field: Field, reader: string): string {
   if (isStructure(field)) return `read${structureName(context, field)}(${reader}, version)`;
   const [legacy, compact] = readers[field.type]!;
@@ -107,7 +115,7 @@ function emitReadTags(context: Context, fields: readonly Field[]): void {
   const always = message.flexible.from <= message.versions.from;
   const tagged = fields.filter((field) => field.tag !== undefined);
   for (const field of tagged)
-    out.push(`  let ${variableOf(field)}: ${typeOf(context, field)} = ${defaultOf(context, field)};`);
+    out.push(`  let ${variableOf(field)}: ${typeOf(context, field)} = ${absentValue(context, field)};`);
   out.push('  let unknownTags: UnknownTag[] | undefined;');
   out.push(always ? '  {' : '  if (flexible) {');
   out.push('    for (let left = reader.tagCount(); left > 0; left--) {');

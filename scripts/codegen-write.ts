@@ -15,7 +15,7 @@ import {
   structureName,
   writers,
 } from './codegen-types.ts';
-import { type Field } from './protocol-grammar.ts';
+import type { Field } from './protocol-grammar.ts';
 
 /** The expression for the value of a field. A field of old versions is optional, and has its default if it is missing. */
 const valueToWrite = (context: Context, field: Field): string =>
@@ -107,17 +107,20 @@ function emitWriteTags(context: Context, fields: readonly Field[]): void {
   }
   const counts = tagged.map((field) => `(has${field.tag} ? 1 : 0)`);
   out.push(`    writer.uvarint(${[...counts, '(value.unknownTags?.length ?? 0)'].join(' + ')});`);
-  let from = '0';
+  if (tagged.length > 0) out.push('    let unknown = 0;');
   for (const field of tagged) {
     out.push(
-      `    ${from === '0' ? 'let unknown' : 'unknown'} = writer.unknownTags(value.unknownTags, ${from}, ${field.tag});`,
+      `    if (has${field.tag}) {`,
+      `      unknown = writer.unknownTags(value.unknownTags, unknown, ${field.tag});`,
+      '      const tagged = writer.beginTag();',
     );
-    from = 'unknown';
-    out.push(`    if (has${field.tag}) {`, '      const tagged = writer.beginTag();');
     out.push(...writeOne(context, field, 'tagged', '      '));
     out.push(`      writer.endTag(${field.tag}, tagged);`, '    }');
   }
-  out.push(`    writer.unknownTags(value.unknownTags, ${from}, Infinity);`, '  }');
+  out.push(
+    `    writer.unknownTags(value.unknownTags, ${tagged.length > 0 ? 'unknown' : 0}, Infinity);`,
+    '  }',
+  );
 }
 
 /** Generates the check that a strict field is not set in a version without it. */

@@ -269,6 +269,8 @@ export class Reader {
   /** Reads the elements of an array, whose length was just read. */
   list<Item>(count: number, readItem: ReadItem<Item>, version: number): Item[] {
     if (this.elementsLeft < this.#delegatesBelow) return this.#readList!(count, readItem, version);
+    // The first `push` would reserve room for 17 elements.
+    if (count === 1) return [readItem(this, version)];
     const items: Item[] = [];
     for (let index = 0; index < count; index++) items.push(readItem(this, version));
     return items;

@@ -171,6 +171,12 @@ export class Writer {
 
   int64(value: number): void {
     const at = this.#room(8);
+    // Most values fit into 32 bits, and need no arithmetic with floats.
+    if (value === (value | 0)) {
+      this.#view.setInt32(at, value >> 31);
+      this.#view.setInt32(at + 4, value);
+      return;
+    }
     if (value >= 2 ** 63) {
       this.#view.setInt32(at, 0x7fffffff);
       this.#view.setUint32(at + 4, 0xffffffff);

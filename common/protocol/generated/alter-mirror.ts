@@ -90,8 +90,9 @@ export function writeAlterMirrorRequestAgreedCut(writer: Writer, value: AlterMir
   {
     const has0 = value.keepsLog !== false;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.bool(value.keepsLog);
       writer.endTag(0, tagged);
@@ -200,14 +201,15 @@ export function writeAlterMirrorRequest(writer: Writer, value: AlterMirrorReques
     const has0 = value.replacesUnrelated !== false;
     const has1 = value.deletesRevokedAcls !== false;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.bool(value.replacesUnrelated);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.bool(value.deletesRevokedAcls);
       writer.endTag(1, tagged);
@@ -402,8 +404,9 @@ export function writeAlterMirrorResponseCut(writer: Writer, value: AlterMirrorRe
   {
     const has0 = value.retainedOffset !== -1;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int64(value.retainedOffset);
       writer.endTag(0, tagged);
@@ -518,8 +521,9 @@ export function writeAlterMirrorResponse(writer: Writer, value: AlterMirrorRespo
     const has20 = (value.notes.length > 0);
     const has21 = value.listsRevokedAcls !== false;
     writer.uvarint((has20 ? 1 : 0) + (has21 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 20);
+    let unknown = 0;
     if (has20) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 20);
       const tagged = writer.beginTag();
       {
         const items = value.notes;
@@ -528,8 +532,8 @@ export function writeAlterMirrorResponse(writer: Writer, value: AlterMirrorRespo
       }
       writer.endTag(20, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 21);
     if (has21) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 21);
       const tagged = writer.beginTag();
       tagged.bool(value.listsRevokedAcls);
       writer.endTag(21, tagged);

@@ -298,8 +298,9 @@ export function writeApiVersionsResponse(writer: Writer, value: ApiVersionsRespo
     const has2 = version >= 3 && (value.finalizedFeatures.length > 0);
     const has3 = version >= 3 && value.zkMigrationReady !== false;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.supportedFeatures;
@@ -308,14 +309,14 @@ export function writeApiVersionsResponse(writer: Writer, value: ApiVersionsRespo
       }
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.int64(value.finalizedFeaturesEpoch);
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       {
         const items = value.finalizedFeatures;
@@ -324,8 +325,8 @@ export function writeApiVersionsResponse(writer: Writer, value: ApiVersionsRespo
       }
       writer.endTag(2, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 3);
     if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
       const tagged = writer.beginTag();
       tagged.bool(value.zkMigrationReady);
       writer.endTag(3, tagged);

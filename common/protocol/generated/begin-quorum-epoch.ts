@@ -413,8 +413,9 @@ export function writeBeginQuorumEpochResponse(writer: Writer, value: BeginQuorum
   if (flexible) {
     const has0 = version >= 1 && (value.nodeEndpoints.length > 0);
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.nodeEndpoints;

@@ -80,8 +80,9 @@ export function writeBrokerHeartbeatRequest(writer: Writer, value: BrokerHeartbe
     const has0 = version >= 1 && (value.offlineLogDirs.length > 0);
     const has1 = version >= 2 && value.cordonedLogDirs !== null;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.offlineLogDirs;
@@ -90,8 +91,8 @@ export function writeBrokerHeartbeatRequest(writer: Writer, value: BrokerHeartbe
       }
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       {
         const items = value.cordonedLogDirs;

@@ -57,8 +57,9 @@ export function writeCallRegistryRequest(writer: Writer, value: CallRegistryRequ
   {
     const has0 = (value.groups.length > 0);
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.groups;

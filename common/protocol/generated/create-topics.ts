@@ -360,8 +360,9 @@ export function writeCreateTopicsResponseTopic(writer: Writer, value: CreateTopi
   if (flexible) {
     const has0 = version >= 5 && value.topicConfigErrorCode !== 0;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int16(value.topicConfigErrorCode);
       writer.endTag(0, tagged);

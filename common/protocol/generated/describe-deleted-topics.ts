@@ -155,8 +155,9 @@ export function writeDescribeDeletedTopicsResponseTopic(writer: Writer, value: D
   {
     const has0 = value.isReplaced !== false;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.bool(value.isReplaced);
       writer.endTag(0, tagged);

@@ -43,8 +43,9 @@ export function writeDescribeGroupStatusRequest(writer: Writer, value: DescribeG
   {
     const has0 = value.asksCommits !== false;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.bool(value.asksCommits);
       writer.endTag(0, tagged);
@@ -183,14 +184,15 @@ export function writeDescribeGroupStatusResponse(writer: Writer, value: Describe
     const has2 = value.recentRebalances !== 0;
     const has3 = (value.commits.length > 0);
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.compactString(value.waitReason);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       {
         const items = value.awaitedMemberIds;
@@ -199,14 +201,14 @@ export function writeDescribeGroupStatusResponse(writer: Writer, value: Describe
       }
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       tagged.int32(value.recentRebalances);
       writer.endTag(2, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 3);
     if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
       const tagged = writer.beginTag();
       {
         const items = value.commits;

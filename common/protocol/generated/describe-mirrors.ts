@@ -303,8 +303,9 @@ export function writeDescribeMirrorsResponseTopic(writer: Writer, value: Describ
   {
     const has7 = value.failbackAtMs !== -1;
     writer.uvarint((has7 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 7);
+    let unknown = 0;
     if (has7) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 7);
       const tagged = writer.beginTag();
       tagged.int64(value.failbackAtMs);
       writer.endTag(7, tagged);

@@ -179,32 +179,33 @@ export function writeDescribeNodeResponse(writer: Writer, value: DescribeNodeRes
     const has3 = value.rack !== null;
     const has4 = value.machine !== null;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (has4 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.bool(value.isControllerOnly);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.bool(value.wantsRestore);
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       tagged.bool(value.hasNoLeader);
       writer.endTag(2, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 3);
     if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
       const tagged = writer.beginTag();
       tagged.compactStringOrNull(value.rack);
       writer.endTag(3, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 4);
     if (has4) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 4);
       const tagged = writer.beginTag();
       tagged.compactStringOrNull(value.machine);
       writer.endTag(4, tagged);

@@ -106,8 +106,9 @@ export function writeDescribeTiersRequest(writer: Writer, value: DescribeTiersRe
   {
     const has0 = value.asksContinuation !== false;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.bool(value.asksContinuation);
       writer.endTag(0, tagged);
@@ -247,20 +248,21 @@ export function writeDescribeTiersResponsePartition(writer: Writer, value: Descr
     const has1 = value.continuedEndOffset !== -1;
     const has2 = value.continuedLeaderEpoch !== -1;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int64(value.continuedStartOffset);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.int64(value.continuedEndOffset);
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       tagged.int32(value.continuedLeaderEpoch);
       writer.endTag(2, tagged);

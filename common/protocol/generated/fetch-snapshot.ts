@@ -92,8 +92,9 @@ export function writeFetchSnapshotRequestPartition(writer: Writer, value: FetchS
   {
     const has0 = version >= 1 && value.replicaDirectoryId !== zeroUuid;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.uuid(value.replicaDirectoryId);
       writer.endTag(0, tagged);
@@ -199,8 +200,9 @@ export function writeFetchSnapshotRequest(writer: Writer, value: FetchSnapshotRe
   {
     const has0 = value.clusterId !== null;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.compactStringOrNull(value.clusterId);
       writer.endTag(0, tagged);
@@ -307,7 +309,7 @@ export function readFetchSnapshotResponsePartition(reader: Reader, version: numb
   const size: number = reader.int64();
   const position: number = reader.int64();
   const unalignedRecords: RecordBytes = reader.compactBlob();
-  let currentLeader: FetchSnapshotResponseCurrentLeader = fetchSnapshotResponseCurrentLeader();
+  let currentLeader: FetchSnapshotResponseCurrentLeader = { leaderId: 0, leaderEpoch: 0 };
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -338,8 +340,9 @@ export function writeFetchSnapshotResponsePartition(writer: Writer, value: Fetch
   {
     const has0 = (!isDefaultFetchSnapshotResponseCurrentLeader(value.currentLeader));
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       writeFetchSnapshotResponseCurrentLeader(tagged, value.currentLeader, version);
       writer.endTag(0, tagged);
@@ -497,8 +500,9 @@ export function writeFetchSnapshotResponse(writer: Writer, value: FetchSnapshotR
   {
     const has0 = version >= 1 && (value.nodeEndpoints.length > 0);
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.nodeEndpoints;

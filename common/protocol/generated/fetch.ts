@@ -87,14 +87,15 @@ export function writeFetchRequestPartition(writer: Writer, value: FetchRequestPa
     const has0 = version >= 17 && value.replicaDirectoryId !== zeroUuid;
     const has1 = version >= 18 && value.highWatermark !== 9223372036854775807;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.uuid(value.replicaDirectoryId);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.int64(value.highWatermark);
       writer.endTag(1, tagged);
@@ -317,7 +318,7 @@ export function readFetchRequest(reader: Reader, version: number): FetchRequest 
   }
   const rackId: string = version >= 11 ? ((flexible ? reader.compactString() : reader.string())) : '';
   let clusterId: string | null = null;
-  let replicaState: FetchRequestReplicaState = fetchRequestReplicaState();
+  let replicaState: FetchRequestReplicaState = { replicaId: -1, replicaEpoch: -1 };
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -385,14 +386,15 @@ export function writeFetchRequest(writer: Writer, value: FetchRequest, version: 
     const has0 = version >= 12 && value.clusterId !== null;
     const has1 = version >= 15 && (!isDefaultFetchRequestReplicaState(value.replicaState));
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.compactStringOrNull(value.clusterId);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       writeFetchRequestReplicaState(tagged, value.replicaState, version);
       writer.endTag(1, tagged);
@@ -630,9 +632,9 @@ export function readFetchResponsePartition(reader: Reader, version: number): Fet
   }
   const preferredReadReplica: number = version >= 11 ? reader.int32() : -1;
   const records: RecordBytes | null = (flexible ? reader.compactBlobOrNull() : reader.blobOrNull());
-  let divergingEpoch: FetchResponseDivergingEpoch = fetchResponseDivergingEpoch();
-  let currentLeader: FetchResponseCurrentLeader = fetchResponseCurrentLeader();
-  let snapshotId: FetchResponseSnapshotId = fetchResponseSnapshotId();
+  let divergingEpoch: FetchResponseDivergingEpoch = { epoch: -1, endOffset: -1 };
+  let currentLeader: FetchResponseCurrentLeader = { leaderId: -1, leaderEpoch: -1 };
+  let snapshotId: FetchResponseSnapshotId = { endOffset: -1, epoch: -1 };
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -700,20 +702,21 @@ export function writeFetchResponsePartition(writer: Writer, value: FetchResponse
     const has1 = version >= 12 && (!isDefaultFetchResponseCurrentLeader(value.currentLeader));
     const has2 = version >= 12 && (!isDefaultFetchResponseSnapshotId(value.snapshotId));
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       writeFetchResponseDivergingEpoch(tagged, value.divergingEpoch, version);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       writeFetchResponseCurrentLeader(tagged, value.currentLeader, version);
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       writeFetchResponseSnapshotId(tagged, value.snapshotId, version);
       writer.endTag(2, tagged);
@@ -905,8 +908,9 @@ export function writeFetchResponse(writer: Writer, value: FetchResponse, version
   if (flexible) {
     const has0 = version >= 16 && (value.nodeEndpoints.length > 0);
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.nodeEndpoints;

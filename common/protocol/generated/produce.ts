@@ -287,7 +287,7 @@ export function readProduceResponsePartitionResponse(reader: Reader, version: nu
     recordErrors = reader.list(count, readProduceResponseRecordError, version);
   }
   const errorMessage: string | null = version >= 8 ? ((flexible ? reader.compactStringOrNull() : reader.stringOrNull())) : null;
-  let currentLeader: ProduceResponseCurrentLeader = produceResponseCurrentLeader();
+  let currentLeader: ProduceResponseCurrentLeader = { leaderId: -1, leaderEpoch: -1 };
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -333,8 +333,9 @@ export function writeProduceResponsePartitionResponse(writer: Writer, value: Pro
   if (flexible) {
     const has0 = version >= 10 && (!isDefaultProduceResponseCurrentLeader(value.currentLeader));
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       writeProduceResponseCurrentLeader(tagged, value.currentLeader, version);
       writer.endTag(0, tagged);
@@ -513,8 +514,9 @@ export function writeProduceResponse(writer: Writer, value: ProduceResponse, ver
   if (flexible) {
     const has0 = version >= 10 && (value.nodeEndpoints.length > 0);
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.nodeEndpoints;

@@ -61,8 +61,9 @@ export function writeReadKeptRecordsRequest(writer: Writer, value: ReadKeptRecor
   {
     const has0 = value.listedStartOffset !== -1;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int64(value.listedStartOffset);
       writer.endTag(0, tagged);
@@ -217,8 +218,9 @@ export function writeReadKeptRecordsResponse(writer: Writer, value: ReadKeptReco
   {
     const has0 = value.cutOffset !== 0;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int64(value.cutOffset);
       writer.endTag(0, tagged);

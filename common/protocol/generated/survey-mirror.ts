@@ -66,8 +66,9 @@ export function writeSurveyMirrorRequest(writer: Writer, value: SurveyMirrorRequ
   {
     const has20 = value.storesLayouts !== false;
     writer.uvarint((has20 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 20);
+    let unknown = 0;
     if (has20) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 20);
       const tagged = writer.beginTag();
       tagged.bool(value.storesLayouts);
       writer.endTag(20, tagged);
@@ -422,8 +423,9 @@ export function writeSurveyMirrorResponsePartition(writer: Writer, value: Survey
     const has20 = value.awaitsLayout !== false;
     const has21 = value.isChecked !== false;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has20 ? 1 : 0) + (has21 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.history;
@@ -432,26 +434,26 @@ export function writeSurveyMirrorResponsePartition(writer: Writer, value: Survey
       }
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.int64(value.lostEndOffset);
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       tagged.int64(value.missingOffsets);
       writer.endTag(2, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 20);
     if (has20) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 20);
       const tagged = writer.beginTag();
       tagged.bool(value.awaitsLayout);
       writer.endTag(20, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 21);
     if (has21) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 21);
       const tagged = writer.beginTag();
       tagged.bool(value.isChecked);
       writer.endTag(21, tagged);
@@ -679,20 +681,21 @@ export function writeSurveyMirrorResponseCut(writer: Writer, value: SurveyMirror
     const has1 = value.retainedOffset !== -1;
     const has2 = value.returnOffset !== -1;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.bool(value.lacksRecords);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.int64(value.retainedOffset);
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       tagged.int64(value.returnOffset);
       writer.endTag(2, tagged);

@@ -103,8 +103,9 @@ export function writeTakeRestorePointResponse(writer: Writer, value: TakeRestore
   {
     const has7 = value.wasRestored !== false;
     writer.uvarint((has7 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 7);
+    let unknown = 0;
     if (has7) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 7);
       const tagged = writer.beginTag();
       tagged.bool(value.wasRestored);
       writer.endTag(7, tagged);

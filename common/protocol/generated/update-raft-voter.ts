@@ -198,7 +198,7 @@ export function updateRaftVoterResponse(fields: Partial<UpdateRaftVoterResponse>
 export function readUpdateRaftVoterResponse(reader: Reader, version: number): UpdateRaftVoterResponse {
   const throttleTimeMs: number = reader.int32();
   const errorCode: number = reader.int16();
-  let currentLeader: UpdateRaftVoterResponseCurrentLeader = updateRaftVoterResponseCurrentLeader();
+  let currentLeader: UpdateRaftVoterResponseCurrentLeader = { leaderId: -1, leaderEpoch: -1, host: '', port: 0 };
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -225,8 +225,9 @@ export function writeUpdateRaftVoterResponse(writer: Writer, value: UpdateRaftVo
   {
     const has0 = (!isDefaultUpdateRaftVoterResponseCurrentLeader(value.currentLeader));
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       writeUpdateRaftVoterResponseCurrentLeader(tagged, value.currentLeader, version);
       writer.endTag(0, tagged);

@@ -40,8 +40,9 @@ export function writeAbortTransactionRecord(writer: Writer, value: AbortTransact
   {
     const has0 = value.reason !== null;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.compactStringOrNull(value.reason);
       writer.endTag(0, tagged);

@@ -91,20 +91,21 @@ export function writeBrokerRegistrationChangeRecord(writer: Writer, value: Broke
     const has2 = version >= 2 && (value.logDirs.length > 0);
     const has3 = version >= 3 && value.cordonedLogDirs !== null;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int8(value.fenced);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.int8(value.inControlledShutdown);
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       {
         const items = value.logDirs;
@@ -113,8 +114,8 @@ export function writeBrokerRegistrationChangeRecord(writer: Writer, value: Broke
       }
       writer.endTag(2, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 3);
     if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
       const tagged = writer.beginTag();
       {
         const items = value.cordonedLogDirs;

@@ -64,8 +64,9 @@ export function writeConsumerGroupCurrentMemberAssignmentValueAssignedPartition(
   {
     const has0 = (value.assignmentEpochs === null || value.assignmentEpochs.length > 0);
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.assignmentEpochs;
@@ -139,8 +140,9 @@ export function writeConsumerGroupCurrentMemberAssignmentValuePartitionsPendingR
   {
     const has0 = (value.assignmentEpochs === null || value.assignmentEpochs.length > 0);
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.assignmentEpochs;

@@ -121,7 +121,7 @@ export function readConsumerGroupMemberMetadataValue(reader: Reader, version: nu
   const subscribedTopicRegex: string | null = reader.compactStringOrNull();
   const rebalanceTimeoutMs: number = reader.int32();
   const serverAssignor: string | null = reader.compactStringOrNull();
-  let classicMemberMetadata: ConsumerGroupMemberMetadataValueClassicMemberMetadata | null = consumerGroupMemberMetadataValueClassicMemberMetadata();
+  let classicMemberMetadata: ConsumerGroupMemberMetadataValueClassicMemberMetadata | null = { sessionTimeoutMs: 0, supportedProtocols: [] };
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -158,8 +158,9 @@ export function writeConsumerGroupMemberMetadataValue(writer: Writer, value: Con
   {
     const has0 = (value.classicMemberMetadata === null || !isDefaultConsumerGroupMemberMetadataValueClassicMemberMetadata(value.classicMemberMetadata));
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       if (value.classicMemberMetadata === null) tagged.int8(0);
       else { tagged.int8(1); writeConsumerGroupMemberMetadataValueClassicMemberMetadata(tagged, value.classicMemberMetadata, version); }

@@ -44,8 +44,9 @@ export function writeConsumerGroupMetadataValue(writer: Writer, value: ConsumerG
   {
     const has0 = value.metadataHash !== 0;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int64(value.metadataHash);
       writer.endTag(0, tagged);

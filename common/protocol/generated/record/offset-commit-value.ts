@@ -68,8 +68,9 @@ export function writeOffsetCommitValue(writer: Writer, value: OffsetCommitValue,
   if (flexible) {
     const has0 = version >= 4 && value.topicId !== zeroUuid;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.uuid(value.topicId);
       writer.endTag(0, tagged);

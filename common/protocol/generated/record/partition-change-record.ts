@@ -174,8 +174,9 @@ export function writePartitionChangeRecord(writer: Writer, value: PartitionChang
     const has7 = version >= 2 && value.lastKnownElr !== null;
     const has8 = version >= 1 && value.directories !== null;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (has4 ? 1 : 0) + (has5 ? 1 : 0) + (has6 ? 1 : 0) + (has7 ? 1 : 0) + (has8 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.isr;
@@ -188,14 +189,14 @@ export function writePartitionChangeRecord(writer: Writer, value: PartitionChang
       }
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.int32(value.leader);
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       {
         const items = value.replicas;
@@ -208,8 +209,8 @@ export function writePartitionChangeRecord(writer: Writer, value: PartitionChang
       }
       writer.endTag(2, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 3);
     if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
       const tagged = writer.beginTag();
       {
         const items = value.removingReplicas;
@@ -222,8 +223,8 @@ export function writePartitionChangeRecord(writer: Writer, value: PartitionChang
       }
       writer.endTag(3, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 4);
     if (has4) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 4);
       const tagged = writer.beginTag();
       {
         const items = value.addingReplicas;
@@ -236,14 +237,14 @@ export function writePartitionChangeRecord(writer: Writer, value: PartitionChang
       }
       writer.endTag(4, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 5);
     if (has5) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 5);
       const tagged = writer.beginTag();
       tagged.int8(value.leaderRecoveryState);
       writer.endTag(5, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 6);
     if (has6) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 6);
       const tagged = writer.beginTag();
       {
         const items = value.eligibleLeaderReplicas;
@@ -256,8 +257,8 @@ export function writePartitionChangeRecord(writer: Writer, value: PartitionChang
       }
       writer.endTag(6, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 7);
     if (has7) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 7);
       const tagged = writer.beginTag();
       {
         const items = value.lastKnownElr;
@@ -270,8 +271,8 @@ export function writePartitionChangeRecord(writer: Writer, value: PartitionChang
       }
       writer.endTag(7, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 8);
     if (has8) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 8);
       const tagged = writer.beginTag();
       {
         const items = value.directories;

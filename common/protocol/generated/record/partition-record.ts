@@ -164,14 +164,15 @@ export function writePartitionRecord(writer: Writer, value: PartitionRecord, ver
     const has1 = version >= 2 && value.eligibleLeaderReplicas !== null;
     const has2 = version >= 2 && value.lastKnownElr !== null;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int8(value.leaderRecoveryState);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       {
         const items = value.eligibleLeaderReplicas;
@@ -184,8 +185,8 @@ export function writePartitionRecord(writer: Writer, value: PartitionRecord, ver
       }
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       {
         const items = value.lastKnownElr;

@@ -199,8 +199,9 @@ export function writeRegisterBrokerRecord(writer: Writer, value: RegisterBrokerR
     const has0 = version >= 3 && (value.logDirs.length > 0);
     const has1 = version >= 4 && value.cordonedLogDirs !== null;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       {
         const items = value.logDirs;
@@ -209,8 +210,8 @@ export function writeRegisterBrokerRecord(writer: Writer, value: RegisterBrokerR
       }
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       {
         const items = value.cordonedLogDirs;

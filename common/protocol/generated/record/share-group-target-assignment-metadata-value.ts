@@ -43,8 +43,9 @@ export function writeShareGroupTargetAssignmentMetadataValue(writer: Writer, val
   {
     const has0 = value.assignmentTimestamp !== 0;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int64(value.assignmentTimestamp);
       writer.endTag(0, tagged);

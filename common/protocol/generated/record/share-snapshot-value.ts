@@ -113,8 +113,9 @@ export function writeShareSnapshotValue(writer: Writer, value: ShareSnapshotValu
   {
     const has0 = value.deliveryCompleteCount !== -1;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int32(value.deliveryCompleteCount);
       writer.endTag(0, tagged);

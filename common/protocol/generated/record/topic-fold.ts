@@ -63,14 +63,15 @@ export function writeTopicFoldIndexHistory(writer: Writer, value: TopicFoldIndex
     const has0 = value.firstLeaderEpoch !== 0;
     const has1 = value.lossEpoch !== -1;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int32(value.firstLeaderEpoch);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.int32(value.lossEpoch);
       writer.endTag(1, tagged);

@@ -340,14 +340,15 @@ export function writeTopicMirrorRecordPartition(writer: Writer, value: TopicMirr
     const has2 = value.lostEndOffset !== 0;
     const has3 = (value.unmarkedTransactions.length > 0);
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int32(value.checkedLeaderEpoch);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       {
         const items = value.sourceEpochs;
@@ -356,14 +357,14 @@ export function writeTopicMirrorRecordPartition(writer: Writer, value: TopicMirr
       }
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       tagged.int64(value.lostEndOffset);
       writer.endTag(2, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 3);
     if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
       const tagged = writer.beginTag();
       {
         const items = value.unmarkedTransactions;
@@ -422,7 +423,7 @@ export function readTopicMirrorRecord(reader: Reader, version: number): TopicMir
   }
   let startedAtMs: number = -1;
   let beganEmpty: boolean = false;
-  let layout: TopicMirrorRecordLayout = topicMirrorRecordLayout();
+  let layout: TopicMirrorRecordLayout = { foldStamp: 0, foldRevision: 0, leaderEpoch: 0, barrierMs: 0, endedFrom: -1, lostOffsets: 0, isLost: false };
   let followedFold: Uint8Array | null = null;
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -481,26 +482,27 @@ export function writeTopicMirrorRecord(writer: Writer, value: TopicMirrorRecord,
     const has20 = (!isDefaultTopicMirrorRecordLayout(value.layout));
     const has21 = value.followedFold !== null;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has20 ? 1 : 0) + (has21 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int64(value.startedAtMs);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.bool(value.beganEmpty);
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 20);
     if (has20) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 20);
       const tagged = writer.beginTag();
       writeTopicMirrorRecordLayout(tagged, value.layout, version);
       writer.endTag(20, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 21);
     if (has21) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 21);
       const tagged = writer.beginTag();
       tagged.compactBlobOrNull(value.followedFold);
       writer.endTag(21, tagged);

@@ -163,26 +163,27 @@ export function writeTransactionLogValue(writer: Writer, value: TransactionLogVa
     const has2 = version >= 1 && value.clientTransactionVersion !== 0;
     const has3 = version >= 1 && value.nextProducerEpoch !== -1;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
-    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    let unknown = 0;
     if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.int64(value.previousProducerId);
       writer.endTag(0, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
     if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
       const tagged = writer.beginTag();
       tagged.int64(value.nextProducerId);
       writer.endTag(1, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
     if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
       const tagged = writer.beginTag();
       tagged.int16(value.clientTransactionVersion);
       writer.endTag(2, tagged);
     }
-    unknown = writer.unknownTags(value.unknownTags, unknown, 3);
     if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
       const tagged = writer.beginTag();
       tagged.int16(value.nextProducerEpoch);
       writer.endTag(3, tagged);
