@@ -78,10 +78,19 @@ class DiskMeasures {
     }
   }
 
-  async time(seconds: MetricHistogram, call: () => Promise<void>): Promise<void> {
+  /** Each write group passes here. So it adds only one promise, and `onDone` saves the caller another one. */
+  time(seconds: MetricHistogram, call: () => Promise<void>, onDone?: () => void): Promise<void> {
     const start = this.#clock.monotonic();
-    await this.wait(call());
-    seconds.observe((this.#clock.monotonic() - start) / 1000);
+    return call().then(
+      () => {
+        seconds.observe((this.#clock.monotonic() - start) / 1000);
+        onDone?.();
+      },
+      (error: unknown) => {
+        this.failed(error);
+        throw error;
+      },
+    );
   }
 }
 
@@ -118,9 +127,16 @@ class MeasuredFile implements DiskFile {
     this.#measures.run(() => this.#file.writeSync(buffers, position));
   }
 
-  async writeDurable(bytes: Uint8Array, position: number): Promise<void> {
+  writeDurable(bytes: Uint8Array, position: number): Promise<void> {
+    return this.#measures.time(
+      this.#fsyncSeconds,
+      () => this.#file.writeDurable(bytes, position),
+      () => this.#onDurable(bytes),
+    );
+  }
+
+  #onDurable(bytes: Uint8Array): void {
     const { groups, groupBytes, walBytes } = this.#measures;
-    await this.#measures.time(this.#fsyncSeconds, () => this.#file.writeDurable(bytes, position));
     if (this.#kind !== 'wal') return;
     groups.add(1);
     groupBytes.observe(bytes.byteLength);
