@@ -11,8 +11,13 @@ export interface PendingBatch extends AppendedBatch {
   readonly now: WallMs | undefined;
 }
 
+const bytesOf = (first: PendingBatch, last: PendingBatch): Uint8Array =>
+  first.slice.held.chunk.bytes.subarray(first.slice.start, last.slice.end);
+
 /** Joins batches that are adjacent in memory into one byte range each. The ranges are valid until `PartitionLog.release`. */
 export function runsOf(batches: readonly PendingBatch[]): Uint8Array[] {
+  // Most turns have one batch for a log. The first `push` would reserve room for 17 runs.
+  if (batches.length === 1) return [bytesOf(batches[0]!, batches[0]!)];
   const runs: Uint8Array[] = [];
   let at = 0;
   while (at < batches.length) {
@@ -23,7 +28,7 @@ export function runsOf(batches: readonly PendingBatch[]): Uint8Array[] {
       if (batch.slice.held !== first.slice.held || batch.slice.start !== last.slice.end) break;
       last = batch;
     }
-    runs.push(first.slice.held.chunk.bytes.subarray(first.slice.start, last.slice.end));
+    runs.push(bytesOf(first, last));
   }
   return runs;
 }

@@ -82,6 +82,8 @@ export class PartitionLeader implements RuledLeader {
   readonly #replica: LedReplica;
   readonly #topic: ConfiguredTopic;
   readonly #context: LeaderContext;
+  readonly stored: StoredPartition;
+  readonly fetches: PendingFetches;
   readonly leaderEpoch: LeaderEpoch;
   readonly isr: InSyncReplicas;
   readonly rules: LeaderRules;
@@ -108,6 +110,8 @@ export class PartitionLeader implements RuledLeader {
 
   constructor(replica: LedReplica, image: PartitionImage, topic: ConfiguredTopic, context: LeaderContext) {
     this.#replica = replica;
+    this.stored = replica.stored;
+    this.fetches = replica.fetches;
     this.#topic = topic;
     this.#context = context;
     this.rules = context.rules();
@@ -130,10 +134,6 @@ export class PartitionLeader implements RuledLeader {
     return this.#hasEnded;
   }
 
-  get stored(): StoredPartition {
-    return this.#replica.stored;
-  }
-
   get topic(): string {
     return this.stored.log.topic;
   }
@@ -148,10 +148,6 @@ export class PartitionLeader implements RuledLeader {
 
   get lastStableOffset(): Offset {
     return this.#replica.lastStableOffset;
-  }
-
-  get fetches(): PendingFetches {
-    return this.#replica.fetches;
   }
 
   get verifications(): TransactionVerifications {

@@ -23,15 +23,11 @@ export const unknownLeader: CurrentLeader = { leaderId: -1, leaderEpoch: -1 };
 export class CurrentLeaders {
   readonly #brokers: BrokersImage;
   readonly #listener: string;
-  readonly #endpoints = new Map<number, NodeEndpoint>();
+  readonly endpoints: NodeEndpoint[] = [];
 
   constructor(brokers: BrokersImage, listener: string) {
     this.#brokers = brokers;
     this.#listener = listener;
-  }
-
-  get endpoints(): NodeEndpoint[] {
-    return [...this.#endpoints.values()];
   }
 
   /**
@@ -46,7 +42,8 @@ export class CurrentLeaders {
     const endpoint = broker?.endpoints.find(({ name }) => name === this.#listener);
     if (image === undefined || broker === undefined || endpoint === undefined) return unknownLeader;
     const { host, port } = endpoint;
-    this.#endpoints.set(broker.id, { nodeId: broker.id, host, port, rack: broker.rack });
+    if (this.endpoints.every(({ nodeId }) => nodeId !== broker.id))
+      this.endpoints.push({ nodeId: broker.id, host, port, rack: broker.rack });
     return { leaderId: image.leader, leaderEpoch: image.leaderEpoch };
   }
 }

@@ -56,7 +56,7 @@ export function batchesToAdd(bytes: Uint8Array, position: CopyPosition, crc32c: 
     else next = placeAfter(bytes, end, next, position);
     end += length;
   }
-  return bytes.subarray(start, end);
+  return end - start === bytes.length ? bytes : bytes.subarray(start, end);
 }
 
 interface Place {

@@ -249,11 +249,10 @@ export class FollowerFetcher implements FollowerSource {
       this.#resting.delete(follower);
       this.#changed.add(follower.key);
     }
-    const changes = new Map<string, PartitionFollower | undefined>();
-    for (const key of isNewSession ? this.#followers.keys() : this.#changed) {
+    const changes = [...(isNewSession ? this.#followers.keys() : this.#changed)].map((key) => {
       const follower = this.#followers.get(key);
-      changes.set(key, follower !== undefined && this.#isDue(follower) ? follower : undefined);
-    }
+      return { key, follower: follower !== undefined && this.#isDue(follower) ? follower : undefined };
+    });
     this.#changed.clear();
     return changes;
   }

@@ -3,18 +3,20 @@
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
-import {
-  type FetchRequest,
-  fetchRequestForgottenTopic,
-  type FetchRequestPartition,
-  type FetchResponse,
+import type {
+  FetchRequest,
+  FetchRequestPartition,
+  FetchResponse,
 } from '../../../../common/protocol/generated/fetch.ts';
-import { keyOf, type PartitionFollower } from './partition-follower.ts';
+import type { PartitionFollower } from './partition-follower.ts';
 
 const noSession = 0;
 
-/** Partitions by `keyOf`. Undefined: the leader must not return this partition any more. */
-export type SessionChanges = ReadonlyMap<string, PartitionFollower | undefined>;
+/** Partitions by their key. Undefined: the leader must not return this partition any more. */
+export type SessionChanges = readonly {
+  readonly key: string;
+  readonly follower: PartitionFollower | undefined;
+}[];
 
 export interface NamedPartition {
   readonly follower: PartitionFollower;
@@ -27,6 +29,8 @@ export class FollowerSession {
   #epoch = 0;
   /** What the leader has in the session. */
   readonly #named = new Map<string, NamedPartition>();
+  /** The same partitions, for responses. A new key for each lookup would have to be built and hashed. */
+  readonly #byTopic = new Map<TopicId, Map<number, NamedPartition>>();
 
   /** True if the next request must name all partitions. */
   get isNew(): boolean {
@@ -39,7 +43,7 @@ export class FollowerSession {
 
   /** Returns the partition that a part of a response belongs to. */
   find(topicId: TopicId, partition: number): NamedPartition | undefined {
-    return this.#named.get(keyOf(topicId, partition));
+    return this.#byTopic.get(topicId)?.get(partition);
   }
 
   /** Returns the fields of the next request. */
@@ -47,28 +51,45 @@ export class FollowerSession {
     changes: SessionChanges,
     maxBytes: number,
   ): Pick<FetchRequest, 'sessionId' | 'sessionEpoch' | 'topics' | 'forgottenTopicsData'> {
-    if (this.isNew) this.#named.clear();
-    const named = new Map<TopicId, FetchRequestPartition[]>();
-    const forgotten = new Map<TopicId, number[]>();
-    for (const [key, follower] of changes) {
-      const before = this.#named.get(key)?.follower;
+    if (this.isNew) {
+      this.#named.clear();
+      this.#byTopic.clear();
+    }
+    const topics = new Map<TopicId, SessionTopic<FetchRequestPartition>>();
+    let forgotten: Map<TopicId, SessionTopic<number>> | undefined;
+    for (const { key, follower } of changes) {
       if (follower !== undefined) {
         const request = follower.request(maxBytes);
-        this.#named.set(key, { follower, fetchOffset: request.fetchOffset });
-        listIn(named, follower.topicId).push(request);
-      } else if (before !== undefined) {
-        this.#named.delete(key);
-        listIn(forgotten, before.topicId).push(before.partition);
+        this.#name({ follower, fetchOffset: request.fetchOffset });
+        addTo(topics, follower.topicId, request);
+        continue;
       }
+      const before = this.#named.get(key)?.follower;
+      if (before === undefined) continue;
+      this.#forget(before);
+      addTo((forgotten ??= new Map()), before.topicId, before.partition);
     }
     return {
       sessionId: this.#id,
       sessionEpoch: this.#epoch,
-      topics: [...named].map(([topicId, partitions]) => ({ topicId, topic: '', partitions })),
-      forgottenTopicsData: [...forgotten].map(([topicId, partitions]) =>
-        fetchRequestForgottenTopic({ topicId, partitions }),
-      ),
+      topics: [...topics.values()],
+      forgottenTopicsData: forgotten === undefined ? [] : [...forgotten.values()],
     };
+  }
+
+  #name(named: NamedPartition): void {
+    const { key, topicId, partition } = named.follower;
+    this.#named.set(key, named);
+    const partitions = this.#byTopic.get(topicId);
+    if (partitions === undefined) this.#byTopic.set(topicId, new Map([[partition, named]]));
+    else partitions.set(partition, named);
+  }
+
+  #forget({ key, topicId, partition }: PartitionFollower): void {
+    this.#named.delete(key);
+    const partitions = this.#byTopic.get(topicId)!;
+    partitions.delete(partition);
+    if (partitions.size === 0) this.#byTopic.delete(topicId);
   }
 
   /** If the leader has no session for this follower, the next request begins one. */
@@ -80,11 +101,14 @@ export class FollowerSession {
   }
 }
 
-function listIn<Key, Item>(lists: Map<Key, Item[]>, key: Key): Item[] {
-  let list = lists.get(key);
-  if (list === undefined) {
-    list = [];
-    lists.set(key, list);
-  }
-  return list;
+interface SessionTopic<Item> {
+  topic: string;
+  topicId: TopicId;
+  partitions: Item[];
+}
+
+function addTo<Item>(topics: Map<TopicId, SessionTopic<Item>>, topicId: TopicId, item: Item): void {
+  const entry = topics.get(topicId);
+  if (entry === undefined) topics.set(topicId, { topic: '', topicId, partitions: [item] });
+  else entry.partitions.push(item);
 }

@@ -106,12 +106,12 @@ const codesWithStart: ReadonlySet<number> = new Set([
   errorCode.OFFSET_MOVED_TO_TIERED_STORAGE,
 ]);
 
-export const keyOf = (topicId: TopicId, partition: number): string => `${topicId}/${partition}`;
-
 export class PartitionFollower implements ReadablePartition {
   readonly #replica: FollowingReplica;
   readonly #context: FollowerContext;
   readonly #removals: FollowerRemovals;
+  readonly stored: StoredPartition;
+  readonly fetches: PendingFetches;
   readonly key: string;
   readonly leader: BrokerId;
   readonly leaderEpoch: LeaderEpoch;
@@ -145,15 +145,13 @@ export class PartitionFollower implements ReadablePartition {
 
   constructor(replica: FollowingReplica, image: PartitionImage, context: FollowerContext) {
     this.#replica = replica;
+    this.stored = replica.stored;
+    this.fetches = replica.fetches;
     this.#context = context;
-    this.key = keyOf(this.topicId, this.partition);
+    this.key = `${this.topicId}/${this.partition}`;
     this.leader = image.leader;
     this.leaderEpoch = image.leaderEpoch;
     this.#removals = new FollowerRemovals(context.store, replica, lossEpochOf(image));
-  }
-
-  get stored(): StoredPartition {
-    return this.#replica.stored;
   }
 
   get topicId(): TopicId {
@@ -162,10 +160,6 @@ export class PartitionFollower implements ReadablePartition {
 
   get topic(): string {
     return this.stored.log.topic;
-  }
-
-  get fetches(): PendingFetches {
-    return this.#replica.fetches;
   }
 
   /** Consumers may read below it: these records are committed, and written here. */

@@ -408,9 +408,11 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
         : consumerPositionProblem(partition, target);
     if (typeof problem === 'string') return this.#failedPosition(partition, problem);
     if (problem !== undefined) return { ...unreadResult(partition), divergingEpoch: problem };
+    const limitOffset = this.#limit(target);
+    if (fetchOffset >= limitOffset && !log.isRemote(fetchOffset)) return unreadResult(partition);
     const range = {
       offset: fetchOffset,
-      limitOffset: this.#limit(target),
+      limitOffset,
       maxBytes: Math.min(target.maxBytes, left),
       minOneBatch,
     };

@@ -306,7 +306,7 @@ export class FetchHandler {
         : replicas.visibleTopicByName(watched.topic);
       const answer = partitionAnswer(watched.partition, outcome, committedOnly(how.request));
       if (how.context.apiVersion >= currentLeaderVersion)
-        answer.currentLeader = { ...leaders.forError(outcome.code, known, watched.partition) };
+        answer.currentLeader = leaders.forError(outcome.code, known, watched.partition);
       if (outcome.tags !== undefined) answer.unknownTags = outcome.tags;
       topic.partitions.push(answer);
       if (outcome.code === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return;
@@ -445,7 +445,7 @@ function partitionAnswer(
     preferredReadReplica: nearest ?? -1,
     records: [...result.read.parts],
     divergingEpoch: result.divergingEpoch ?? { epoch: -1, endOffset: -1 },
-    currentLeader: { ...unknownLeader },
+    currentLeader: unknownLeader,
     snapshotId: { endOffset: -1, epoch: -1 },
   };
 }
