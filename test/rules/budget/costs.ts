@@ -10,6 +10,9 @@ export type Budget = Readonly<Record<string, number>>;
 /** Number of sources in a message, for each cost. */
 const sourcesMax = 10;
 
+/** A mean over several requests is a fraction. */
+const rounded = (amount: number): string => String(Math.round(amount * 10) / 10);
+
 export class Costs {
   readonly #bySource = new Map<string, Map<string, number>>();
 
@@ -36,13 +39,13 @@ export class Costs {
     for (const [name, sources] of this.#bySource) {
       const limit = budget[name] ?? 0;
       const amount = sources.values().reduce((sum, part) => sum + part, 0);
-      const line = `${name}: ${amount}, limit ${limit}`;
+      const line = `${name}: ${rounded(amount)}, limit ${limit}`;
       if (amount <= limit) {
         others.push(line);
         continue;
       }
       const largest = [...sources].sort(([, a], [, b]) => b - a).slice(0, sourcesMax);
-      exceeded.push(line, ...largest.map(([source, part]) => `${String(part).padStart(12)}  ${source}`));
+      exceeded.push(line, ...largest.map(([source, part]) => `${rounded(part).padStart(12)}  ${source}`));
     }
     const message = [
       'over budget (see "Budgets" in docs/internals/testing.md)',

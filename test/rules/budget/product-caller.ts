@@ -14,6 +14,12 @@ export function productCaller(): string | undefined {
   const caller = getCallSites(framesMax).find(
     ({ scriptName }) => !scriptName.startsWith('node:') && !scriptName.startsWith(here),
   );
-  const place = `${caller?.scriptName.replace(root, '')}:${caller?.lineNumber}`;
-  return /^(?:broker|common)\//.test(place) ? place : undefined;
+  const path = caller && productPath(caller.scriptName);
+  return path && `${path}:${caller?.lineNumber}`;
+}
+
+/** Returns the path of a script in the repository, or undefined if it is not code of the broker. */
+export function productPath(url: string): string | undefined {
+  const path = url.replace(root, '');
+  return /^(?:broker|common)\//.test(path) ? path : undefined;
 }
