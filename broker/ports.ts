@@ -12,6 +12,7 @@ import type { Random } from '../common/port/random.ts';
 import type { RecordConverter } from '../common/port/record-converter.ts';
 import type { SchemaChecks } from '../common/port/schema-checks.ts';
 import type { Timers } from '../common/port/timers.ts';
+import type { FileRanges } from '../common/port/file-ranges.ts';
 
 export interface BrokerPorts {
   readonly clock: Clock;
@@ -25,6 +26,8 @@ export interface BrokerPorts {
   readonly schemaChecks: SchemaChecks;
   readonly cryptography: Cryptography;
   readonly logger: Logger;
+  /** Only on a system that can send from files. */
+  readonly fileRanges?: FileRanges | undefined;
   /** Only if the settings name a bucket. */
   readonly bucket?: ObjectStore;
   /** Only if the settings name the bucket of another cluster, which this one is a clone of. */

@@ -165,6 +165,7 @@ const chunks = output.filter((file) => file.type === 'chunk');
 // A worker thread has its entry as a file of its own.
 const threadEntries = {
   'conversion-thread.js': 'broker/os/conversion/thread-main.ts',
+  'range-thread.js': 'broker/os/file-ranges/thread-main.ts',
   'schema-thread.js': 'broker/os/schema-checks/thread-main.ts',
 };
 const threadChunks: OutputChunk[] = [];

@@ -30,10 +30,11 @@ import {
 import type { CorruptLogError } from './corrupt-log.ts';
 import { type LogConfig, segmentAgeMax } from './log-config.ts';
 import { type PendingBatch, runsOf } from './pending-batch.ts';
-import { type MaxTimestamp, Segment, type SegmentContext } from './segment/segment.ts';
+import { Segment, type SegmentContext } from './segment/segment.ts';
 import { activeAge, boundFirstTimes, expiresTooEarly } from './segment/segment-age.ts';
 import { type TailCache, TailRanges, type TailSlice } from './read/tail-cache.ts';
 import type { RemoteLog } from './read/read-result.ts';
+import type { MaxTimestamp } from './segment/segment-indexes.ts';
 
 export interface PartitionLogOptions {
   readonly topic: string;

@@ -6,12 +6,13 @@ import { batchBaseOffset, batchLastOffset } from '../../common/protocol/record-b
 import { CorruptLogError } from './corrupt-log.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { batchesOf } from './segment/segment-batches.ts';
-import { indexedTimestamp, type MaxTimestamp, noTimestamp, type Segment } from './segment/segment.ts';
+import { indexedTimestamp, type Segment } from './segment/segment.ts';
 import { fileNames, newestSnapshot, removeSnapshots } from './files/snapshot-files.ts';
 import type { EpochStart } from '../../common/base/leader-epochs.ts';
 import { producersBefore } from '../core/partition/earlier-producers.ts';
 import type { ProducerEntry } from '../core/partition/producer-state.ts';
 import { createLocalStart, removeLocalStarts } from './files/local-start-file.ts';
+import { type MaxTimestamp, noTimestamp } from './segment/segment-indexes.ts';
 
 /** The end of a batch, or the start of a segment. */
 interface Place {

@@ -111,6 +111,10 @@ class MeasuredFile implements DiskFile {
     return this.#file.path;
   }
 
+  get wrapped(): DiskFile {
+    return this.#file;
+  }
+
   size(): number {
     return this.#file.size();
   }

@@ -3,7 +3,7 @@
 // that clients cannot create series.
 
 import type { MetricCell, MetricHistogram, MetricRegistry } from '../../common/base/metrics.ts';
-import { endpointMetrics, topicMetrics } from './tables/broker-metrics.ts';
+import { endpointMetrics, storageMetrics, topicMetrics } from './tables/broker-metrics.ts';
 import { apiKey } from '../../common/protocol/api-keys.ts';
 import { errorCode as codes, errorName } from '../../common/protocol/error-codes.ts';
 import type { ConnectionEnd, LoginResult, ObservedRequest } from '../server/request-observer.ts';
@@ -11,6 +11,7 @@ import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
 import { GroupCounters } from './group-counters.ts';
 import { OldRequestCounter } from './old-request-counter.ts';
+import type { SendPath } from '../log/read/read-result.ts';
 
 const apiNames: ReadonlyMap<number, string> = new Map(
   Object.entries(apiKey).map(([name, key]): [number, string] => [key, name]),
@@ -77,12 +78,16 @@ export class TrafficMetrics implements TrafficObserver {
   readonly #apis: (ApiCounters | undefined)[] = [];
   readonly #topics = new Map<string, TopicCounters>();
   readonly #oldRequests: OldRequestCounter;
+  readonly #sentBytes: Partial<Record<SendPath, MetricCell>> = {};
+  readonly #diskReads: MetricCell;
   readonly groups: GroupCounters;
 
   constructor(registry: MetricRegistry) {
     this.#registry = registry;
     this.#oldRequests = new OldRequestCounter(registry);
     this.groups = new GroupCounters(registry);
+    this.#diskReads = registry.cell(storageMetrics.diskReads);
+    registry.declare(storageMetrics.sentBytes);
     for (const table of [topicMetrics, endpointMetrics])
       for (const definition of Object.values(table)) registry.declare(definition);
   }
@@ -152,10 +157,14 @@ export class TrafficMetrics implements TrafficObserver {
     this.#topic(name).of('failedProduceRequests').add(1);
   }
 
-  onFetched(name: string, bytes: number, byFollower = false): void {
+  onFetched(name: string, bytes: number, byFollower = false, path: SendPath = 'copy'): void {
     const topic = this.#topic(name);
     topic.of('fetchRequests').add(1);
-    if (bytes > 0) topic.of(byFollower ? 'replicationBytesOut' : 'bytesOut').add(bytes);
+    if (bytes === 0) return;
+    topic.of(byFollower ? 'replicationBytesOut' : 'bytesOut').add(bytes);
+    (this.#sentBytes[path] ??= this.#registry.cell(storageMetrics.sentBytes, [path])).add(bytes);
+    // The measured disk does not see these reads.
+    if (path !== 'copy') this.#diskReads.add(bytes);
   }
 
   onFetchFailed(name: string | undefined, errorCode: number): void {

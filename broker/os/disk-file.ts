@@ -49,6 +49,11 @@ function writeDirect(write: DirectWrite): Promise<number> {
   return quickWrites?.write(write) ?? writeInThreadPool(write);
 }
 
+export interface BorrowedDescriptor {
+  readonly descriptor: number;
+  release(): void;
+}
+
 export class NodeDiskFile implements DiskFile, AppendedFile {
   readonly path: string;
   readonly #descriptor: number;
@@ -177,6 +182,24 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
     }
+  }
+
+  /** For another thread. The descriptor stays open until its release, also after `close`. */
+  borrow(): BorrowedDescriptor {
+    this.#assertOpen();
+    this.#inFlight++;
+    let isReleased = false;
+    const release = (): void => {
+      assert(!isReleased, 'a descriptor is released once');
+      isReleased = true;
+      try {
+        this.#endCall();
+      } catch (error) {
+        // The owner has closed the file, so nobody waits for this error.
+        if (!(error instanceof DiskError)) throw error;
+      }
+    };
+    return { descriptor: this.#descriptor, release };
   }
 
   close(): void {

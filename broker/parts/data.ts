@@ -49,6 +49,7 @@ export function dataPart(
     crc32c,
     coldReadsMax: limits.coldReadsMax,
     inAdvance: { timers, limits: limits.sequentialReads },
+    ranges: ports.fileRanges && { port: ports.fileRanges, unsentMax: limits.sendfileRangesMax },
   });
   const maxBytes = (): number => config().fetchMaxBytes;
   const remoteWaitMs = (): number => config().remoteFetchMaxWaitMs;

@@ -14,6 +14,7 @@ import type { Logger } from '../../common/port/logger.ts';
 import type { RecordConverter } from '../../common/port/record-converter.ts';
 import type { SchemaChecks } from '../../common/port/schema-checks.ts';
 import type { BrokerPorts } from '../ports.ts';
+import { lateFileRanges } from './late-file-ranges.ts';
 
 /** Loads the codecs when they are first needed: they take 6 MB, and the broker seldom decompresses a batch. */
 const codecs = async (): Promise<Compression> =>
@@ -53,13 +54,16 @@ function lazySchemaChecks(logger: Logger): SchemaChecks {
 }
 
 export function portsFor(logger: Logger): BrokerPorts {
+  const fileRanges = lateFileRanges(logger);
   return {
+    fileRanges,
     clock: systemClock,
     timers: systemTimers,
     random: systemRandom,
     disk: nodeDiskWith(logger),
     network: new TcpNetwork({
       receiveBufferBytes,
+      rangeSender: fileRanges,
       handshakeMs: tlsHandshakeMs,
       onAcceptError: (error) => logger.warn('accept failed', { reason: error.message }),
     }),

@@ -27,6 +27,8 @@ export interface ConnectionInfo {
   readonly remoteAddress: string;
   /** Undefined for a request that another node has forwarded. */
   readonly remotePort?: number;
+  /** True if a response may have ranges of files. */
+  readonly sendsFiles?: boolean;
   readonly principal: Principal;
   /** Defined if the client has a certificate that can be revoked. */
   readonly certificateId?: string | undefined;

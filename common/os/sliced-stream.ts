@@ -5,6 +5,7 @@
 
 import type { Stream } from '../port/network.ts';
 import type { TurnBudget } from '../port/turn-budget.ts';
+import type { StreamPart } from '../port/file-ranges.ts';
 
 export const sliceBytes: number = 256 * 1024;
 
@@ -15,8 +16,8 @@ export class SlicedStream implements Stream {
   readonly #slicesAll: boolean;
   /** That of the latest write. So a write without a budget does not wait for the pauses of an earlier one. */
   #budget: TurnBudget | undefined;
-  /** The buffers of each write, followed by its callback. */
-  readonly #queue: (Uint8Array | (() => void))[] = [];
+  /** The buffers of each write, followed by its callback. A write with ranges is one list, and is not sliced. */
+  readonly #queue: (Uint8Array | StreamPart[] | (() => void))[] = [];
   #waitingBytes = 0;
   #isWriting = false;
   #isEnding = false;
@@ -41,6 +42,26 @@ export class SlicedStream implements Stream {
     this.#writeSlice();
   }
 
+  get sendsFiles(): boolean {
+    return !this.#slicesAll && this.#inner.sendsFiles === true;
+  }
+
+  writeRanges(parts: readonly StreamPart[], done: () => void): void {
+    for (const { length } of parts) this.#waitingBytes += length;
+    this.#queue.push([...parts], done);
+    this.#writeSlice();
+  }
+
+  #passRanges(): void {
+    const [parts, done] = this.#queue.splice(0, 2) as [StreamPart[], () => void];
+    for (const { length } of parts) this.#waitingBytes -= length;
+    this.#isWriting = true;
+    this.#inner.writeRanges!(parts, () => {
+      done();
+      this.#continue();
+    });
+  }
+
   /** Keeps all writes back until the returned function is called. */
   hold(): () => void {
     this.#isHeld = true;
@@ -55,11 +76,13 @@ export class SlicedStream implements Stream {
     const queue = this.#queue;
     if (queue.length === 0) return this.#isEnding ? this.#inner.end() : undefined;
     if (this.#isHeld) return;
+    if (Array.isArray(queue[0])) return this.#passRanges();
     const slice: Uint8Array[] = [];
     const callbacks: (() => void)[] = [];
     let room = sliceBytes;
     let taken = 0;
     for (const next of queue) {
+      if (Array.isArray(next)) break;
       if (typeof next === 'function') callbacks.push(next);
       else if (next.length <= room) {
         slice.push(next);

@@ -3,6 +3,7 @@
 // Invariants:
 // - `done` of each write is called exactly once: when the kernel has the bytes, or when the socket closes.
 // - `onClose` of the handler is called exactly once.
+// - A write with ranges begins after all earlier writes. Until it is done, the caller must neither write nor end (`SlicedStream`).
 // - No bytes are delivered while reading is paused or after the end.
 // - The buffer for the next read is referenced here, so that it is not garbage collected while the kernel uses it.
 
@@ -12,6 +13,9 @@ import { withoutFirstBytes } from './byte-lists.ts';
 import { mayUseNodeInternals } from './node-internals.ts';
 import { sliceBytes } from './sliced-stream.ts';
 import type { Stream, StreamHandler } from '../port/network.ts';
+import type { StreamPart } from '../port/file-ranges.ts';
+import type { RangeSend, RangeSender } from './range-sender.ts';
+import { assert } from '../base/assert.ts';
 
 /** The part of Node's private socket handle that this folder uses. */
 export interface SocketHandle {
@@ -28,6 +32,14 @@ interface PendingWrite {
   readonly bytes: number;
   readonly done: () => void;
   finished: boolean;
+}
+
+interface RangeWrite {
+  readonly parts: readonly StreamPart[];
+  readonly bytes: number;
+  readonly done: () => void;
+  hasBegun: boolean;
+  send?: RangeSend | undefined;
 }
 
 export class TcpStream implements Stream {
@@ -47,11 +59,14 @@ export class TcpStream implements Stream {
   #endsAfterRest = false;
   #writes = new Set<PendingWrite>();
   #queuedBytes = 0;
+  readonly #rangeSender: RangeSender | undefined;
+  #rangeWrite: RangeWrite | undefined;
   #paused = false;
   #closed = false;
   #error: Error | undefined;
 
-  constructor(socket: net.Socket, shared: Uint8Array, direct: boolean) {
+  constructor(socket: net.Socket, shared: Uint8Array, direct: boolean, rangeSender?: RangeSender) {
+    this.#rangeSender = rangeSender;
     this.#socket = socket;
     this.#shared = shared;
     this.#armed = shared;
@@ -79,6 +94,7 @@ export class TcpStream implements Stream {
       else this.#onEnd(undefined);
     });
     socket.on('close', () => {
+      this.#rangeWrite?.send?.abort();
       this.#onEnd(this.#error);
       for (const write of this.#writes) this.#finish(write);
     });
@@ -127,6 +143,7 @@ export class TcpStream implements Stream {
   }
 
   write(buffers: readonly Uint8Array[], done: () => void): void {
+    assert(this.#rangeWrite === undefined, 'nothing else writes while ranges are sent');
     let bytes = 0;
     for (const buffer of buffers) bytes += buffer.length;
     const sent = bytes > 0 && bytes <= sliceBytes ? this.#sendAtOnce(buffers) : 0;
@@ -143,6 +160,38 @@ export class TcpStream implements Stream {
     for (const part of parts) socket.write(part);
     socket.write(last, finish);
     socket.uncork();
+  }
+
+  get sendsFiles(): boolean {
+    return this.#rangeSender !== undefined && this.#descriptor >= 0;
+  }
+
+  writeRanges(parts: readonly StreamPart[], done: () => void): void {
+    assert(this.sendsFiles && this.#rangeWrite === undefined, 'the stream can send ranges now');
+    this.#rangeWrite = {
+      parts,
+      bytes: parts.reduce((sum, { length }) => sum + length, 0),
+      done,
+      hasBegun: false,
+    };
+    this.#beginRanges();
+  }
+
+  #beginRanges(): void {
+    const write = this.#rangeWrite;
+    if (write === undefined || write.hasBegun || this.#writes.size > 0) return;
+    write.hasBegun = true;
+    const socket = this.#socket;
+    const finish = (isSent: boolean): void => {
+      this.#rangeWrite = undefined;
+      // The peer may have a part of a frame.
+      if (!isSent) socket.destroy();
+      this.#onSent(write.done);
+    };
+    // Once the socket is destroyed, its descriptor may belong to another client.
+    if (!socket.destroyed && !socket.writableEnded)
+      write.send = this.#rangeSender!.send(this.#descriptor, write.parts, finish);
+    if (write.send === undefined) queueMicrotask(() => finish(false));
   }
 
   /** Passes bytes to the kernel without Node's streams, which cost as much as the system call. Returns how many it has taken. */
@@ -171,9 +220,15 @@ export class TcpStream implements Stream {
     this.#writes.delete(write);
     this.#queuedBytes -= write.bytes;
     this.#onSent(write.done);
+    this.#beginRanges();
   }
 
   queuedBytes(): number {
+    const write = this.#rangeWrite;
+    return this.#bytesInSocket() + (write === undefined ? 0 : write.bytes - (write.send?.sentBytes ?? 0));
+  }
+
+  #bytesInSocket(): number {
     if (this.#writes.size !== 1) return this.#queuedBytes;
     // A single write was passed to the kernel completely. What the kernel has accepted of it counts as sent, so that a slow reader
     // of one large response shows progress.
@@ -209,6 +264,7 @@ export class TcpStream implements Stream {
   }
 
   destroy(): void {
+    this.#rangeWrite?.send?.abort();
     this.#socket.destroy();
   }
 

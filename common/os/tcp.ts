@@ -25,6 +25,7 @@ import { bind } from './bind.ts';
 import { mayUseNodeInternals } from './node-internals.ts';
 import { SlicedStream } from './sliced-stream.ts';
 import { TcpStream, type SocketHandle } from './tcp-stream.ts';
+import type { RangeSender } from './range-sender.ts';
 
 export interface TcpNetworkOptions {
   /** Size of the buffer that all idle streams share. */
@@ -35,6 +36,8 @@ export interface TcpNetworkOptions {
   readonly directReads?: boolean;
   /** Time that a client has for its TLS handshake. */
   readonly handshakeMs?: number;
+  /** With it, accepted streams without TLS send ranges of files. */
+  readonly rangeSender?: RangeSender | undefined;
   /** Called when accepting a connection has failed. The listener continues. */
   readonly onAcceptError?: (error: Error) => void;
 }
@@ -174,7 +177,8 @@ export class TcpNetwork implements Network {
       },
     } as unknown as net.SocketConstructorOpts);
     this.#tuned(socket);
-    const adopt = (): TcpStream => (stream = new TcpStream(socket, this.#shared, true));
+    const adopt = (): TcpStream =>
+      (stream = new TcpStream(socket, this.#shared, true, handle && this.#options.rangeSender));
     return { socket, adopt };
   }
 

@@ -35,6 +35,8 @@ export type OpenMode = 'read' | 'write' | 'create' | 'create-durable';
 
 export interface DiskFile {
   readonly path: string;
+  /** The file to which this one passes its calls. */
+  readonly wrapped?: DiskFile;
   /** Bytes. */
   size(): number;
   /** Wall-clock time of the last change to the file's bytes, milliseconds since the epoch. */

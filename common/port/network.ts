@@ -4,6 +4,7 @@ import type { WallMs } from '../base/brand.ts';
 import type { SecuritySettings } from '../base/security-protocol.ts';
 import type { LogFields } from './logger.ts';
 import type { TurnBudget } from './turn-budget.ts';
+import type { StreamPart } from './file-ranges.ts';
 
 export interface StreamHandler {
   /**
@@ -33,6 +34,10 @@ export interface Stream {
    * is called, which happens exactly once, also when the stream breaks. With `budget`, a large write is long work.
    */
   write(buffers: readonly Uint8Array[], done: () => void, budget?: TurnBudget): void;
+  /** True if `writeRanges` may be called. Never with TLS. */
+  readonly sendsFiles?: boolean;
+  /** Like `write`, and in order with it. If a range cannot be sent completely, the stream closes. */
+  writeRanges?(parts: readonly StreamPart[], done: () => void): void;
   /** Bytes passed to `write` that the kernel has not accepted yet. */
   queuedBytes(): number;
   /** Holds back the bytes of the peer, and the end of its side. A failure is still reported. */

@@ -9,9 +9,11 @@ import { uuidToBytes } from '../base/uuid.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { stringBytesMax, type UnknownTag } from './reader.ts';
 import type { Steps } from './steps/steps.ts';
+import type { StreamPart } from '../port/file-ranges.ts';
+import { assert } from '../base/assert.ts';
 
-/** Encoded record batches: one buffer, or several consecutive ones. */
-export type RecordBytes = Uint8Array | readonly Uint8Array[];
+/** Encoded record batches: one buffer, or several consecutive ones. Only a Fetch response that a broker sends has ranges of files. */
+export type RecordBytes = Uint8Array | readonly StreamPart[];
 
 export function recordBytesLength(records: RecordBytes | null): number {
   if (records === null) return 0;
@@ -21,13 +23,23 @@ export function recordBytesLength(records: RecordBytes | null): number {
   return length;
 }
 
+/** Returns the buffers of records that have no range of a file. */
+export function recordBuffers(records: RecordBytes | null): Uint8Array[] {
+  const parts = [records ?? []].flat();
+  assert(
+    parts.every((part) => part instanceof Uint8Array),
+    'the records are in memory',
+  );
+  return parts;
+}
+
 /** Returns record bytes as one array. It copies only if they are in several parts, which read responses never are. */
 export function wholeRecordBytes(records: RecordBytes | null): Uint8Array {
   if (records === null) return new Uint8Array(0);
   if (records instanceof Uint8Array) return records;
   const whole = new Uint8Array(recordBytesLength(records));
   let at = 0;
-  for (const part of records) {
+  for (const part of recordBuffers(records)) {
     whole.set(part, at);
     at += part.length;
   }
@@ -54,7 +66,8 @@ export class Writer {
   /** Start of the bytes in the current buffer that are not yet in `#parts`. */
   #runStart = 0;
   #position = 0;
-  #parts: Uint8Array[] = [];
+  #parts: StreamPart[] = [];
+  #hasRanges = false;
   #partsBytes = 0;
   /** So many items may follow before lists leave gaps. Undefined without a limit. */
   #itemsLeft: number | undefined;
@@ -102,6 +115,17 @@ export class Writer {
 
   /** Returns the written parts in order. The writer continues behind them in the same buffer and never changes them. */
   take(): Uint8Array[] {
+    assert(!this.#hasRanges, 'the written parts are in memory');
+    return this.takeWithRanges() as Uint8Array[];
+  }
+
+  /** True if a range of a file was linked since the last `take`. */
+  get hasRanges(): boolean {
+    return this.#hasRanges;
+  }
+
+  takeWithRanges(): StreamPart[] {
+    this.#hasRanges = false;
     this.#closeRun();
     const parts = this.#parts;
     this.#shared = undefined;
@@ -114,6 +138,7 @@ export class Writer {
 
   /** Starts again at the beginning of the buffer. All parts that `take` returned must be out of use. */
   rewind(): void {
+    this.#hasRanges = false;
     this.#parts = [];
     this.#partsBytes = 0;
     this.#runStart = 0;
@@ -228,8 +253,9 @@ export class Writer {
   }
 
   /** Links `bytes` without a copy if they are large enough. */
-  link(bytes: Uint8Array): void {
-    if (bytes.length < linkBytesMin) return this.raw(bytes);
+  link(bytes: StreamPart): void {
+    if (!(bytes instanceof Uint8Array)) this.#hasRanges = true;
+    else if (bytes.length < linkBytesMin) return this.raw(bytes);
     this.#closeRun();
     this.#parts.push(bytes);
     this.#partsBytes += bytes.length;

@@ -29,7 +29,7 @@ export const nothingRead: ReadResult = { parts: [], bytes: 0, chunks: [] };
 /** Minimum size of a disk read, in bytes: usually enough to get from an index entry to the requested batch. */
 const readBytesMin = 16_384;
 /** Maximum size of a disk read, in bytes, whatever the client requests. */
-const readBytesMax = 64 << 20;
+export const readBytesMax: number = 64 << 20;
 
 interface Span {
   readonly start: number;
@@ -64,6 +64,10 @@ export function nextOffsetOf(parts: readonly Uint8Array[]): number {
   for (let at = 0; at < part.length; at += batchBytes(part, at)) last = at;
   return batchLastOffset(part, last) + 1;
 }
+
+/** The offset after the last batch of a read that has bytes. */
+export const offsetAfter = ({ inFile, parts }: ReadResult): number =>
+  inFile?.nextOffset ?? nextOffsetOf(parts);
 
 /** The number of records in the batches of `parts`, without transaction markers. */
 export function recordCountOf(parts: readonly Uint8Array[]): number {

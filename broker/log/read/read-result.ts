@@ -1,9 +1,10 @@
 // What a read of a log asks for and returns, and the interface to the records of a log that are only in the bucket.
 
-import type { Chunk } from '../../../common/base/chunk.ts';
+import { type Chunk, releaseChunks } from '../../../common/base/chunk.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import type { Segment } from '../segment/segment.ts';
+import type { FileRange } from '../../../common/port/file-ranges.ts';
 
 /** The transactions with records in [from, to). */
 export const overlapping = (aborted: readonly AbortedTxn[], from: number, to: number): AbortedTxn[] =>
@@ -16,6 +17,8 @@ export interface ReadRange {
   readonly maxBytes: number;
   /** Return the first batch even if it alone exceeds `maxBytes`. */
   readonly minOneBatch: boolean;
+  /** The reader takes batches below this offset as a range of their file. It is at most the high watermark. */
+  readonly fileRangeBelow?: number;
 }
 
 /** Whole batches. The chunks own the memory of the parts; the reader releases each chunk once. */
@@ -27,7 +30,26 @@ export interface ReadResult {
   readonly end?: FilePlace;
   /** Only from the bucket: the aborted transactions with records in the batches. */
   readonly aborted?: readonly AbortedTxn[];
+  /** In place of `parts`, and only with `fileRangeBelow`. */
+  readonly inFile?: BatchesInFile;
 }
+
+export interface BatchesInFile {
+  readonly range: FileRange;
+  readonly nextOffset: number;
+  readonly records: number;
+  release(): void;
+}
+
+export function releaseRead({ chunks, inFile }: ReadResult): void {
+  releaseChunks(chunks);
+  inFile?.release();
+}
+
+/** The way of fetched bytes to their socket. */
+export type SendPath = 'copy' | 'sendfile';
+
+export const sendPathOf = ({ inFile }: ReadResult): SendPath => (inFile === undefined ? 'copy' : 'sendfile');
 
 /** A position between two batches of a segment file. */
 export interface FilePlace {

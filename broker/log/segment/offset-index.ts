@@ -52,6 +52,12 @@ export class OffsetIndex {
     return rank === 0 ? 0 : this.#positions[rank - 1]!;
   }
 
+  /** Position of a batch at or after the one that holds `relativeOffset`, if there is such an entry. */
+  lookupAbove(relativeOffset: number): number | undefined {
+    const rank = this.#rank(relativeOffset - 1);
+    return rank === this.#count ? undefined : this.#positions[rank];
+  }
+
   /** Removes the entries from `relativeOffset` on. */
   truncate(relativeOffset: number): void {
     this.#count = this.#rank(relativeOffset - 1);

@@ -19,6 +19,8 @@ import { type FilePool, syncAndRelease } from './file-pool.ts';
 import { OffsetIndex } from './offset-index.ts';
 import { TimeIndex } from './time-index.ts';
 import { TransactionIndex } from './transaction-index.ts';
+import { SegmentRanges } from './segment-ranges.ts';
+import { type Indexes, type MaxTimestamp, newIndexes } from './segment-indexes.ts';
 
 export const segmentName = (baseOffset: number): string => String(baseOffset).padStart(20, '0');
 
@@ -36,12 +38,6 @@ export interface SegmentContext {
   directory: string;
 }
 
-/** The newest timestamp of a segment, and the last offset of the batch that carries it. */
-export interface MaxTimestamp {
-  readonly timestamp: number;
-  readonly offset: number;
-}
-
 /**
  * Suffix that shows the stage of a segment, as in Kafka: `.cleaned` while compaction writes it, `.swap` once it is complete and
  * replaces others, empty under its final name.
@@ -50,8 +46,6 @@ export type SegmentStage = '.cleaned' | '.swap' | '';
 
 const segmentSuffixes = ['.log', '.index', '.timeindex', '.txnindex'] as const;
 
-export const noTimestamp: MaxTimestamp = { timestamp: -1, offset: -1 };
-
 export interface AppendedBatch {
   readonly length: number;
   readonly lastOffset: number;
@@ -59,23 +53,6 @@ export interface AppendedBatch {
   /** The transaction that this marker aborts. */
   readonly aborted?: AbortedTxn | undefined;
 }
-
-interface Indexes {
-  readonly offsets: OffsetIndex;
-  readonly times: TimeIndex;
-  maxTimestamp: MaxTimestamp;
-  bytesSinceEntry: number;
-  /** `maxTimestamp` covers all batches. Index files may end with an earlier one. */
-  hasAllTimes: boolean;
-}
-
-const newIndexes = (): Indexes => ({
-  offsets: new OffsetIndex(),
-  times: new TimeIndex(),
-  maxTimestamp: noTimestamp,
-  bytesSinceEntry: 0,
-  hasAllTimes: true,
-});
 
 export class Segment {
   readonly #context: SegmentContext;
@@ -96,6 +73,7 @@ export class Segment {
   /** The running sync, or a failed one. The kernel reports lost bytes only once, so no other sync may succeed beside it or after it. */
   #syncing: Promise<void> | undefined;
   readonly transactions: TransactionIndex = new TransactionIndex();
+  readonly ranges: SegmentRanges = new SegmentRanges();
   #indexes: Indexes | undefined;
   #loading: Promise<Indexes> | undefined;
   #maxTimestamp: number | undefined;
@@ -328,6 +306,10 @@ export class Segment {
     return this.#indexes?.times;
   }
 
+  get offsetIndex(): Omit<OffsetIndex, 'append' | 'truncate'> | undefined {
+    return this.#indexes?.offsets;
+  }
+
   /** Position of a batch at or before the one with the record at `offset`, while the indexes are in memory. */
   positionNear(offset: number): number | undefined {
     if (offset <= this.baseOffset) return 0;
@@ -356,6 +338,7 @@ export class Segment {
    * `positionNear(nextOffset - 1)` to there. Without it, the indexes must be rebuilt.
    */
   truncate(position: number, nextOffset: number, newest?: MaxTimestamp): void {
+    this.ranges.revokeFrom(position);
     this.#context.files.use(this.logPath).truncate(position);
     this.size = position;
     this.nextOffset = nextOffset;
@@ -392,6 +375,7 @@ export class Segment {
 
   /** Like `truncate`, but only in memory, for a file that could not be truncated. */
   forgetBeyond(size: number, nextOffset: number): void {
+    this.ranges.revokeFrom(size);
     if (this.size !== size) this.#indexes = size === 0 ? newIndexes() : undefined;
     this.size = size;
     this.nextOffset = nextOffset;
@@ -468,6 +452,7 @@ export class Segment {
 
   /** Closes the files of the segment and opens none of them again, because the log no longer owns the folder. */
   leave(): void {
+    this.ranges.revokeFrom(0);
     this.removed = true;
     for (const suffix of segmentSuffixes) this.#context.files.drop(this.path(suffix));
   }

@@ -267,6 +267,7 @@ export const storageMetrics: Readonly<
     | 'damaged'
     | 'openFiles'
     | 'diskReads'
+    | 'sentBytes'
     | 'decompressionRefusals',
     MetricDefinition
   >
@@ -313,6 +314,11 @@ export const storageMetrics: Readonly<
   ),
   openFiles: gauge('caudal_log_open_files', 'Open log files.'),
   diskReads: counter('caudal_disk_read_bytes_total', 'Bytes read from segment files.'),
+  sentBytes: counter(
+    'caudal_fetch_path_bytes_total',
+    'Record bytes in responses to consumers and followers, by path: copy (through the event loop) or sendfile.',
+    ['path'],
+  ),
   decompressionRefusals: counter(
     'caudal_decompression_refusals_total',
     'Batches that could not be decompressed, by codec and reason.',

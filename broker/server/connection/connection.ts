@@ -134,6 +134,10 @@ export class Connection implements StreamHandler, ConnectionInfo {
     return this.#clientSoftware;
   }
 
+  get sendsFiles(): boolean {
+    return this.#stream.sendsFiles === true;
+  }
+
   get remotePort(): number {
     return this.#stream.remotePort;
   }

@@ -9,6 +9,8 @@ import { type Dispatcher, elementsAtOnce } from '../dispatch.ts';
 import type { InFlightRequest } from './in-flight-request.ts';
 import type { WriterPool } from './writer-pool.ts';
 import type { Steps } from '../../../common/protocol/steps/steps.ts';
+import type { StreamPart } from '../../../common/port/file-ranges.ts';
+import { assert } from '../../../common/base/assert.ts';
 
 export interface ResponseSenderOptions {
   readonly stream: Stream;
@@ -25,7 +27,7 @@ export class ResponseSender {
   readonly #options: ResponseSenderOptions;
   #writer: Writer | undefined;
   /** Complete responses from before a failed encoding. They are sent before the content of the writer. */
-  #parts: Uint8Array[] = [];
+  #parts: StreamPart[] = [];
   #partsBytes = 0;
   /** Requests in the writer that have `afterSend` callbacks. */
   #awaitingSend: InFlightRequest[] = [];
@@ -96,9 +98,10 @@ export class ResponseSender {
   /** Keeps the first `bytes` bytes of `writer` and drops the rest. */
   #truncate(writer: Writer, bytes: number): void {
     let left = bytes;
-    for (const part of writer.take()) {
+    for (const part of writer.takeWithRanges()) {
       if (left === 0) break;
-      const kept = part.length <= left ? part : part.subarray(0, left);
+      const kept = part instanceof Uint8Array ? part.subarray(0, left) : part;
+      assert(kept.length <= left, 'a range belongs to one response');
       this.#parts.push(kept);
       left -= kept.length;
     }
@@ -109,14 +112,28 @@ export class ResponseSender {
     const writer = this.#writer;
     if (writer === undefined || this.isEncoding) return;
     const requests = this.#awaitingSend;
-    const parts = this.#parts.length === 0 ? writer.take() : [...this.#parts, ...writer.take()];
+    const earlier = this.#parts;
+    const isUsual = earlier.length === 0 && !writer.hasRanges;
     this.#reset();
     const done = (): void => {
       this.#options.writers.give(writer);
       for (const request of requests) request.finish();
       this.#options.onSent();
     };
-    this.#options.stream.write(parts, done, this.#budget);
+    if (isUsual) this.#options.stream.write(writer.take(), done, this.#budget);
+    else this.#writeParts([...earlier, ...writer.takeWithRanges()], done);
+  }
+
+  #writeParts(parts: readonly StreamPart[], done: () => void): void {
+    const { stream } = this.#options;
+    if (parts.every((part) => part instanceof Uint8Array)) return stream.write(parts, done, this.#budget);
+    const close = (): void => stream.destroy();
+    for (const part of parts) {
+      if (part instanceof Uint8Array) continue;
+      part.onRevoke = close;
+      if (part.isRevoked) close();
+    }
+    stream.writeRanges!(parts, done);
   }
 
   /** The stream is closed: responses that were not passed to it are dropped. */
@@ -126,7 +143,7 @@ export class ResponseSender {
     const requests = this.#awaitingSend;
     this.#reset();
     if (writer !== undefined) {
-      writer.take();
+      writer.takeWithRanges();
       this.#options.writers.give(writer);
     }
     for (const request of requests) request.finish();

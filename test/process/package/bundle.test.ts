@@ -34,6 +34,7 @@ test('only the code for addons and for the log can reach installed packages', ()
   assert.deepEqual(reaching.map((name) => name.replace(/-[\w-]{8}\.js$/, '')).sort(), [
     'common',
     'conversion-thread.js',
+    'range-thread.js',
   ]);
 });
 

@@ -31,6 +31,7 @@ export const listsFolder: string = join(import.meta.dirname, 'lists');
 /** The files from which a release starts its worker threads, and their sources. Releases before 0.2.0 have none. */
 const threadEntries = {
   'dist/conversion-thread.js': 'broker/os/conversion/thread-main.ts',
+  'dist/range-thread.js': 'broker/os/file-ranges/thread-main.ts',
   'dist/schema-thread.js': 'broker/os/schema-checks/thread-main.ts',
 };
 

@@ -37,6 +37,7 @@ const lateCode: readonly string[] = [
   'broker/offline/',
   'broker/features/backups/real/',
   'broker/os/conversion/',
+  'broker/os/file-ranges/',
   'broker/os/s3.ts',
   'broker/server/api/produce/set-conversion.ts',
   'broker/server/conversions.ts',

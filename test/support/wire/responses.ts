@@ -7,6 +7,7 @@ import type { FetchResponsePartition } from '../../../common/protocol/generated/
 import { type BatchHeader, batchBytes, batchHeader } from '../../../common/protocol/record-batch.ts';
 import { batchPayload, decodeRecords, type KafkaRecord } from '../../../common/protocol/record.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
+import { recordBuffers } from '../../../common/protocol/writer.ts';
 
 /** A stored batch, as a fetch returned it. */
 export interface ReadBatch {
@@ -24,7 +25,7 @@ export const offsetOrError = (answer: {
 export function recordBytes(answer: FetchResponsePartition): Uint8Array {
   const { records } = answer;
   if (records === null) return new Uint8Array(0);
-  return records instanceof Uint8Array ? records : new Uint8Array(Buffer.concat(records));
+  return records instanceof Uint8Array ? records : new Uint8Array(Buffer.concat(recordBuffers(records)));
 }
 
 /** The complete batches. */

@@ -4,11 +4,10 @@
 // Consumers read committed records. Followers read everything that is written: nothing behind `writtenOffset` is rolled back, so an
 // offset never gets another content in the same leader epoch.
 
-import { releaseChunks } from '../../../../common/base/chunk.ts';
 import { type LeaderEpoch, monotonicAdd, type Offset } from '../../../../common/base/brand.ts';
 import { atLevel, fetchHold } from '../../../../common/base/performance-level.ts';
-import { abortedIn, nextOffsetOf, nothingRead } from '../../../log/read/log-reader.ts';
-import type { ReadRange, ReadResult } from '../../../log/read/read-result.ts';
+import { abortedIn, nothingRead, offsetAfter } from '../../../log/read/log-reader.ts';
+import { type ReadRange, type ReadResult, releaseRead } from '../../../log/read/read-result.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
@@ -90,6 +89,8 @@ export interface FetchOptions {
   readonly reader: FetchReader;
   /** The reader also gets the records that an order barrier withholds. */
   readonly passesBarrier?: boolean;
+  /** The results may have ranges of files in place of bytes. */
+  readonly takesFileRanges?: boolean;
   /** A fetch that has no records waits at least so long for a download from the bucket. */
   readonly remoteWaitMs?: number;
 }
@@ -140,7 +141,7 @@ const resultOf = (partition: ReadablePartition, read: ReadResult): FetchResult =
 });
 
 export const releaseAll = (results: readonly FetchResult[]): void => {
-  for (const result of results) releaseChunks(result.read.chunks);
+  for (const result of results) releaseRead(result.read);
 };
 
 export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements Waiter, FetchWaiter {
@@ -230,7 +231,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     for (const [index, { read }] of results.entries()) {
       const target = this.#targets[index]!;
       const limit = this.#limit(target);
-      const hasEnded = read.bytes > 0 && nextOffsetOf(read.parts) >= limit;
+      const hasEnded = read.bytes > 0 && offsetAfter(read) >= limit;
       bytes += hasEnded || target.fetchOffset >= limit ? read.bytes : Math.max(read.bytes, target.maxBytes);
     }
     return bytes;
@@ -394,8 +395,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   }
 
   /** True if the read took most of the space that was `left`, and more records follow. The rest is not worth a look at other partitions. */
-  #hasFilled(target: FetchTarget, { bytes, parts }: ReadResult, left: number): boolean {
-    return left <= target.maxBytes && 2 * bytes > left && nextOffsetOf(parts) < this.#limit(target);
+  #hasFilled(target: FetchTarget, read: ReadResult, left: number): boolean {
+    return left <= target.maxBytes && 2 * read.bytes > left && offsetAfter(read) < this.#limit(target);
   }
 
   #readOne(target: FetchTarget, left: number, minOneBatch: boolean): FetchResult | Promise<FetchResult> {
@@ -415,6 +416,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
       limitOffset,
       maxBytes: Math.min(target.maxBytes, left),
       minOneBatch,
+      fileRangeBelow: this.#options.takesFileRanges === true ? partition.highWatermark : 0,
     };
     if (range.maxBytes <= 0 && !minOneBatch) return unreadResult(partition);
     if (minOneBatch) range.maxBytes = Math.max(range.maxBytes, 1);
@@ -447,7 +449,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
       releaseAll([result]);
       return resultOf(partition, nothingRead);
     }
-    const aborted = abortedIn(log, read, fetchOffset, nextOffsetOf(read.parts));
+    const aborted = abortedIn(log, read, fetchOffset, offsetAfter(read));
     return { ...result, aborted };
   }
 

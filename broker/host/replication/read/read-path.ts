@@ -17,18 +17,26 @@ import {
   readCold,
   readTail,
 } from '../../../log/read/log-reader.ts';
-import { noBucket, ReadInterrupted, type ReadRange, type ReadResult } from '../../../log/read/read-result.ts';
+import {
+  noBucket,
+  ReadInterrupted,
+  type ReadRange,
+  type ReadResult,
+  releaseRead,
+} from '../../../log/read/read-result.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { SequentialReads } from '../../../log/read/sequential-reads.ts';
-import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import { ConcurrencyLimit } from '../concurrency-limit.ts';
+import { RangeReads, type RangeReadsOptions } from '../../../log/read/range-reads.ts';
 
 export interface ReadPathOptions extends ColdReadDependencies {
   /** Maximum number of concurrent file reads. */
   readonly coldReadsMax: number;
   /** Undefined: nothing is read in advance. */
   readonly inAdvance?: { readonly timers: Pick<Timers, 'after'>; readonly limits: SequentialReadLimits };
+  /** Undefined: no read returns a range of a file. */
+  readonly ranges?: RangeReadsOptions | undefined;
 }
 
 export type DownloadState =
@@ -43,11 +51,13 @@ export class ReadPath {
   readonly #options: ReadPathOptions;
   readonly #limit: ConcurrencyLimit;
   readonly #sequential: SequentialReads | undefined;
+  readonly #ranges: RangeReads | undefined;
 
   constructor(options: ReadPathOptions) {
     this.#options = options;
     this.#limit = new ConcurrencyLimit(options.coldReadsMax);
-    const { inAdvance } = options;
+    const { inAdvance, ranges } = options;
+    this.#ranges = ranges && new RangeReads(ranges, (read) => this.#limit.run(read));
     if (inAdvance === undefined) return;
     this.#sequential = new SequentialReads({
       ...options,
@@ -68,7 +78,7 @@ export class ReadPath {
       // A segment that was dropped during the read has lost its aborted transactions. The bucket has them.
       const isDropped = !wasRemote && log.remote !== undefined && log.isRemote(range.offset);
       if (!isTruncated && !isDropped) return result;
-      releaseChunks(result.chunks);
+      releaseRead(result);
       if (isTruncated) throw new ReadInterrupted(log.directory);
       return this.read(log, range);
     });
@@ -90,7 +100,13 @@ export class ReadPath {
   }
 
   #local(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> {
-    const known = readTail(log, range) ?? this.#sequential?.read(log, range);
+    const read = readTail(log, range) ?? this.#ranges?.read(log, range);
+    if (read === undefined) return this.#copied(log, range);
+    return read instanceof Promise ? read.then((result) => result ?? this.#copied(log, range)) : read;
+  }
+
+  #copied(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> {
+    const known = this.#sequential?.read(log, range);
     if (known === undefined) return this.#cold(log, range);
     return known instanceof Promise ? known.then((read) => read ?? this.#cold(log, range)) : known;
   }

@@ -21,7 +21,6 @@ import type { TopicId, BrokerId } from '../../../../common/base/brand.ts';
 import {
   DelayedFetch,
   type FetchDependencies,
-  type FetchFault,
   type FetchResult,
   type ReadablePartition,
   releaseAll,
@@ -40,12 +39,7 @@ import {
   fetchApi,
   fetchResponse,
 } from '../../../../common/protocol/generated/fetch.ts';
-import {
-  type FetchPlan,
-  type FetchSessionCache,
-  noSession,
-  type SessionFault,
-} from './fetch-session-cache.ts';
+import { type FetchPlan, type FetchSessionCache, noSession } from './fetch-session-cache.ts';
 import type { FetchSession } from './fetch-session.ts';
 import type { RequestContext } from '../../request-context.ts';
 import type { WatchedPartition, WatchedTarget } from './watched-partition.ts';
@@ -59,6 +53,8 @@ import { mapInSteps } from '../../../../common/protocol/steps/steps.ts';
 import { isCopyFetch } from '../../../../common/protocol/mirror/copy-fetch.ts';
 import { followerTags } from '../../../host/replication/read/follower-tags.ts';
 import { isReplay } from './replay.ts';
+import { type SendPath, sendPathOf } from '../../../log/read/read-result.ts';
+import { codeOf, sessionCodeOf } from './fetch-error-codes.ts';
 
 export interface FetchHandlerDependencies extends FetchDependencies {
   readonly replicas: ReplicaManager;
@@ -72,23 +68,9 @@ export interface FetchHandlerDependencies extends FetchDependencies {
 
 /** Gets each partition of a response, for metrics. `topic` is undefined for an unknown topic. */
 export interface FetchObserver {
-  onFetched(topic: string, bytes: number, byFollower?: boolean): void;
+  onFetched(topic: string, bytes: number, byFollower?: boolean, path?: SendPath): void;
   onFetchFailed(topic: string | undefined, errorCode: number): void;
 }
-
-const codeOf: Record<FetchFault, ErrorCode> = {
-  'offset-out-of-range': errorCode.OFFSET_OUT_OF_RANGE,
-  'fenced-leader-epoch': errorCode.FENCED_LEADER_EPOCH,
-  'unknown-leader-epoch': errorCode.UNKNOWN_LEADER_EPOCH,
-  'not-leader': errorCode.NOT_LEADER_OR_FOLLOWER,
-  storage: errorCode.KAFKA_STORAGE_ERROR,
-};
-
-const sessionCodeOf: Record<SessionFault, ErrorCode> = {
-  'session-not-found': errorCode.FETCH_SESSION_ID_NOT_FOUND,
-  'invalid-epoch': errorCode.INVALID_FETCH_SESSION_EPOCH,
-  'topic-id-error': errorCode.FETCH_SESSION_TOPIC_ID_ERROR,
-};
 
 /** A response with more partitions is built in slices. All partitions are still read in one step. */
 const partitionsAtOnce = 2_000;
@@ -162,6 +144,8 @@ export class FetchHandler {
           follower === undefined && outcomes.size <= targets.length ? this.#dependencies.remoteWaitMs() : 0,
         reader: follower !== undefined ? 'follower' : committedOnly(request) ? 'committed' : 'uncommitted',
         passesBarrier: isCopy,
+        takesFileRanges:
+          context.connection.sendsFiles === true && this.#dependencies.readsBatchOfEach !== true,
       },
       this.#dependencies,
       session?.hasIdle === true ? session : undefined,
@@ -294,7 +278,7 @@ export class FetchHandler {
       const hasChanged = watched.tell(outcome.result, outcome.tags);
       const news = hasChanged || outcome.code !== errorCode.NONE || outcome.nearest !== undefined;
       if (plan.incremental && !news) return;
-      const { bytes, parts } = outcome.result.read;
+      const { read } = outcome.result;
       const key = how.usesTopicIds ? watched.topicId : watched.topic;
       let topic = topics.get(key);
       if (topic === undefined) {
@@ -312,8 +296,8 @@ export class FetchHandler {
       if (outcome.code === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return;
       if (outcome.code !== errorCode.NONE) observer.onFetchFailed(known?.name, outcome.code);
       else if (known !== undefined) {
-        observer.onFetched(known.name, bytes, isFromFollower(how.request));
-        how.context.client?.onRead(known.id, bytes, recordCountOf(parts));
+        observer.onFetched(known.name, read.bytes, isFromFollower(how.request), sendPathOf(read));
+        how.context.client?.onRead(known.id, read.bytes, read.inFile?.records ?? recordCountOf(read.parts));
       }
     };
     const complete = (): FetchResponse => {
@@ -443,7 +427,7 @@ function partitionAnswer(
       ? result.aborted.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }))
       : null,
     preferredReadReplica: nearest ?? -1,
-    records: [...result.read.parts],
+    records: result.read.inFile === undefined ? [...result.read.parts] : [result.read.inFile.range],
     divergingEpoch: result.divergingEpoch ?? { epoch: -1, endOffset: -1 },
     currentLeader: unknownLeader,
     snapshotId: { endOffset: -1, epoch: -1 },

@@ -31,6 +31,7 @@ import type { ConnectionInfo, RequestContext } from '../../../request-context.ts
 import { FetchHandler, type FetchHandlerDependencies } from '../fetch.ts';
 import { EmptyRanges } from './empty-ranges.ts';
 import { ResponseBudget, softLimitVersion } from './response-budget.ts';
+import { recordBuffers } from '../../../../../common/protocol/writer.ts';
 
 export interface OldFetchDependencies extends FetchHandlerDependencies {
   readonly conversions: Pick<Conversions, 'down'>;
@@ -173,7 +174,7 @@ export class OldFetchHandler {
     one.hasSkipped = false;
     one.highWatermark = answer.highWatermark;
     one.errorCode = answer.errorCode === errorCode.NONE ? this.#refusalOf(one) : answer.errorCode;
-    const parts = [answer.records ?? []].flat();
+    const parts = recordBuffers(answer.records);
     if (leader === undefined || one.errorCode !== errorCode.NONE || parts.length === 0) return;
     const magic = context.apiVersion < formatOneVersion ? 0 : 1;
     const neededBytes = parts.reduce((sum, part) => sum + convertedBytesOf(part, magic), 0);
