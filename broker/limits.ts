@@ -139,10 +139,6 @@ export interface StorageLimits {
   readonly unusedMemoryMs: number;
   /** Concurrent reads from disk; each holds up to `fetch.max.bytes` of a partition. */
   readonly coldReadsMax: number;
-  /** Stored records of a partition leave by `sendfile` from about this size on. */
-  readonly sendfileBytesMin: number;
-  /** Ranges of files in unsent responses. Each may need two file descriptors. Further records are copied. */
-  readonly sendfileRangesMax: number;
   /** Old records that are read in advance for consumers and followers. */
   readonly sequentialReads: SequentialReadLimits;
   /**
@@ -195,8 +191,6 @@ export const storageLimits: StorageLimits = {
   poolChunkBytesMin: 4 * kib,
   unusedMemoryMs: 10_000,
   coldReadsMax: 6,
-  sendfileBytesMin: 256 * kib,
-  sendfileRangesMax: 1024,
   sequentialReads: {
     blockBytesMin: 256 * kib,
     blockBytesMax: 1 * mib,

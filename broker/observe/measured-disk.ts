@@ -13,6 +13,7 @@ import {
   type DiskFile,
   type DiskSpace,
   type OpenMode,
+  type ReadListener,
 } from '../../common/port/disk.ts';
 
 type FileKind = 'wal' | 'metadata' | 'log' | 'checkpoint';
@@ -155,6 +156,10 @@ class MeasuredFile implements DiskFile {
     const count = await this.#measures.wait(this.#file.read(into, position));
     if (this.#kind === 'log') this.#measures.diskReads.add(count);
     return count;
+  }
+
+  watchReads(listener: ReadListener): void {
+    this.#file.watchReads(listener);
   }
 
   truncate(size: number): void {

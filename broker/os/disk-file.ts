@@ -6,7 +6,7 @@
 
 import * as fs from 'node:fs';
 import { assert } from '../../common/base/assert.ts';
-import { DiskError, type DiskFile, type OpenMode } from '../../common/port/disk.ts';
+import { DiskError, type DiskFile, type OpenMode, type ReadListener } from '../../common/port/disk.ts';
 import { blockBytes, isAligned } from './aligned-memory.ts';
 import { withoutFirstBytes } from '../../common/os/byte-lists.ts';
 import { type AppendedFile, deviceWaits } from './device-waits.ts';
@@ -63,6 +63,7 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
   #dataSync: number | undefined;
   #inFlight = 0;
   #closed = false;
+  #onRead: ReadListener | undefined;
 
   constructor(path: string, mode: OpenMode) {
     this.path = path;
@@ -127,6 +128,7 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
 
   readSync(into: Uint8Array, position: number): number {
     this.#assertOpen();
+    this.#onRead?.(position, into.byteLength);
     return withDiskErrors(this.path, () => {
       let total = 0;
       while (total < into.byteLength) {
@@ -141,6 +143,7 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
 
   async read(into: Uint8Array, position: number): Promise<number> {
     this.#assertOpen();
+    this.#onRead?.(position, into.byteLength);
     this.#inFlight++;
     try {
       let total = 0;
@@ -156,6 +159,10 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
     } finally {
       this.#endCall();
     }
+  }
+
+  watchReads(listener: ReadListener): void {
+    this.#onRead = listener;
   }
 
   truncate(size: number): void {

@@ -26,6 +26,7 @@ export interface DataPart extends Part {
 }
 
 const fetchSessionEvictIdleMs = 120_000;
+const unsentRangesMax = 1024;
 
 export function dataPart(
   context: BrokerContext,
@@ -43,13 +44,16 @@ export function dataPart(
     },
     () => random.uint32(),
   );
+  const trust = ports.fileRanges && { port: ports.fileRanges, clock };
+  storage.store.context.files.trust = trust;
+  const trustMs = (): number => config().caudalVerificationTrustMs;
   const readPath = new ReadPath({
     budget: ports.timers.budget,
     pool: storage.pool,
     crc32c,
     coldReadsMax: limits.coldReadsMax,
     inAdvance: { timers, limits: limits.sequentialReads },
-    ranges: ports.fileRanges && { port: ports.fileRanges, unsentMax: limits.sendfileRangesMax },
+    ranges: trust && { ...trust, trustMs, unsentMax: unsentRangesMax },
   });
   const maxBytes = (): number => config().fetchMaxBytes;
   const remoteWaitMs = (): number => config().remoteFetchMaxWaitMs;

@@ -4,9 +4,9 @@ import { mayUseNodeInternals } from '../../common/os/node-internals.ts';
 import type { RangeSender } from '../../common/os/range-sender.ts';
 import type { FileRanges } from '../../common/port/file-ranges.ts';
 import type { Logger } from '../../common/port/logger.ts';
-import { storageLimits } from '../limits.ts';
 import type { RangeThreads } from '../os/file-ranges/range-threads.ts';
 
+const bytesMin = 256 << 10;
 const idleMs = 30_000;
 const pauseMs = 60_000;
 const loadRetryMs = 3_600_000;
@@ -24,7 +24,7 @@ export function lateFileRanges(logger: Logger): (FileRanges & RangeSender) | und
     threads.prepare();
   };
   return {
-    bytesMin: storageLimits.sendfileBytesMin,
+    bytesMin,
     prepare() {
       if (threads !== undefined) return threads.prepare();
       if (performance.now() >= nextLoadAt)

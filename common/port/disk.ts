@@ -33,6 +33,8 @@ export class DiskError extends Error {
  */
 export type OpenMode = 'read' | 'write' | 'create' | 'create-durable';
 
+export type ReadListener = (position: number, length: number) => void;
+
 export interface DiskFile {
   readonly path: string;
   /** The file to which this one passes its calls. */
@@ -51,6 +53,8 @@ export interface DiskFile {
   readSync(into: Uint8Array, position: number): number;
   /** Like `readSync`, for bytes that may not be in the page cache. */
   read(into: Uint8Array, position: number): Promise<number>;
+  /** Calls back before each `read` and `readSync` of this object. It replaces an earlier listener. */
+  watchReads(listener: ReadListener): void;
   /** Truncates the file, or extends it with zeros, to `size` bytes. */
   truncate(size: number): void;
   /** Resolves once all bytes and the size are durable (fdatasync). After a rejection, the content of the disk is unknown. */

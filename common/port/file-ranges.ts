@@ -28,10 +28,14 @@ export interface BatchCheck {
   readonly limitOffset: number;
   readonly maxBytes: number;
   readonly segment: { readonly size: number; readonly baseOffset: number; readonly nextOffset: number };
+  /** The batches were verified before, so only their headers are read. The check fails if a page is not cached. */
+  readonly isTrusted?: boolean;
+  /** Only if trusted: the batches before this position are within the limits, and have a record at each offset. */
+  readonly skipTo?: number;
 }
 
 /** One or more intact batches. */
-export interface CheckedBatches {
+export interface IntactBatches {
   readonly position: number;
   readonly length: number;
   readonly baseOffset: number;
@@ -41,7 +45,7 @@ export interface CheckedBatches {
 }
 
 /** `none`: the check has no batch to offer. `failed`: the bytes look damaged, or could not be read. */
-export type BatchCheckResult = CheckedBatches | 'none' | 'failed';
+export type BatchCheckResult = IntactBatches | 'none' | 'failed';
 
 /** The pages of a range that are in the page cache. It is also `none` if the kernel or the file system does not tell. */
 export type CachedPages = 'all' | 'some' | 'none';

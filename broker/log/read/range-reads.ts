@@ -1,20 +1,24 @@
 // Reads stored batches as a range of their file, for a connection that can send one.
 //
-// - A range is verified before its response is encoded.
+// - A range is verified before its response is encoded. An earlier verification is trusted for a while, if all pages are cached. A
+//   use does not renew that time.
 // - It holds a lease on its file until it is released, so retention, compaction and renamed folders do not disturb it.
 // - Anything unusual gives undefined. A normal read follows, which finds and reports damage and errors of the disk.
 
 import { assert } from '../../../common/base/assert.ts';
-import { DiskError } from '../../../common/port/disk.ts';
-import type { BatchCheck, CheckedBatches, FileRange, FileRanges } from '../../../common/port/file-ranges.ts';
+import { DiskError, type DiskFile } from '../../../common/port/disk.ts';
+import type { BatchCheck, IntactBatches, FileRange } from '../../../common/port/file-ranges.ts';
 import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { Segment } from '../segment/segment.ts';
 import { readBytesMax } from './log-reader.ts';
 import type { ReadRange, ReadResult } from './read-result.ts';
+import { checkBatches, headerReadBytes, runCheck } from '../../../common/protocol/stored/check-batches.ts';
+import type { TrustPorts } from '../segment/segment-ranges.ts';
 
-export interface RangeReadsOptions {
-  readonly port: FileRanges;
+export interface RangeReadsOptions extends TrustPorts {
+  /** With 0, no read returns a range: only a copy is verified in the same memory from which it is sent. */
+  readonly trustMs: () => number;
   /** Each unsent range may keep a file and a socket open. */
   readonly unsentMax: number;
 }
@@ -29,6 +33,8 @@ interface RangePlan {
   readonly check: BatchCheck;
 }
 
+const readsAtOnceMax = 12;
+
 const isCurrent = ({ log, segment, truncations }: RangePlan): boolean =>
   !log.closed && !segment.removed && segment.truncations === truncations;
 
@@ -40,7 +46,10 @@ function ignoreDiskError(error: unknown): undefined {
 export class RangeReads {
   readonly #options: RangeReadsOptions;
   readonly #inTurn: InTurn;
+  readonly #headers = new Uint8Array(headerReadBytes);
   #unsent = 0;
+  /** The system has reported cached pages, so `none` means an eviction. */
+  #seesCache = false;
 
   constructor(options: RangeReadsOptions, inTurn: InTurn) {
     this.#options = options;
@@ -49,8 +58,13 @@ export class RangeReads {
 
   read(log: PartitionLog, range: ReadRange): RangeRead | Promise<RangeRead> {
     const plan = this.#plan(log, range);
-    if (plan === undefined || !this.#options.port.prepare()) return undefined;
-    return this.#inTurn(() => this.#check(plan).catch(ignoreDiskError));
+    if (plan === undefined || this.#options.trustMs() === 0 || !this.#options.port.prepare())
+      return undefined;
+    try {
+      return this.#readAtOnce(plan) ?? this.#inTurn(() => this.#check(plan).catch(ignoreDiskError));
+    } catch (error) {
+      return ignoreDiskError(error);
+    }
   }
 
   #plan(
@@ -77,16 +91,58 @@ export class RangeReads {
     return { log, segment, truncations, check };
   }
 
+  /** Returns the check that reads only headers, if the batches of the plan are trusted. Call it before their pages are read. */
+  #trustedCheck({ segment, check }: RangePlan, file: DiskFile): BatchCheck | undefined {
+    const { port, clock, trustMs } = this.#options;
+    const { ranges, baseOffset, offsetIndex: index } = segment;
+    const { from, offset, maxBytes } = check;
+    if (!ranges.isCached(file, port, from, check.to - from) || index === undefined) return undefined;
+    const { to, isDense } = ranges
+      .verifiedIn(file, port)
+      .reach(offset, check.limitOffset, clock.monotonic() - trustMs());
+    const limitOffset = Math.min(check.limitOffset, to);
+    const lastPosition = index.lookup(limitOffset - 1 - baseOffset);
+    // A reader must not get small responses only because trust ends early.
+    if (limitOffset < check.limitOffset && lastPosition - from < maxBytes / 2) return undefined;
+    const skipTo = isDense ? Math.min(lastPosition, index.positionBelow(from + maxBytes)) : 0;
+    return { ...check, limitOffset, isTrusted: true, skipTo };
+  }
+
+  /** A few reads of cached headers cost less than a message to a thread. */
+  #readAtOnce(plan: RangePlan): RangeRead {
+    const file = plan.log.context.files.use(plan.segment.logPath);
+    const check = this.#trustedCheck(plan, file);
+    if (check === undefined) return undefined;
+    const { ranges } = plan.segment;
+    const verified = ranges.verifiedIn(file, this.#options.port);
+    const read = (position: number, length: number): Uint8Array =>
+      this.#headers.subarray(0, file.readSync(this.#headers.subarray(0, length), position));
+    const found = runCheck(checkBatches(check, plan.log.context.crc32c), read, readsAtOnceMax);
+    if (typeof found !== 'object' || !ranges.isTrusted(verified)) return undefined;
+    return this.#result({ ...plan, check }, found, true);
+  }
+
   async #check(plan: RangePlan): Promise<RangeRead> {
     if (!isCurrent(plan)) return undefined;
-    const { log, segment, check } = plan;
-    const { port } = this.#options;
-    const lease = log.context.files.lease(segment.logPath);
+    const { ranges, logPath } = plan.segment;
+    const { port, clock } = this.#options;
+    const lease = plan.log.context.files.lease(logPath);
     try {
-      const found = await port.check(lease.file, check);
+      const trusted = this.#trustedCheck(plan, lease.file);
+      const verified = ranges.verifiedIn(lease.file, port);
+      const atMs = clock.monotonic();
+      const found = await port.check(lease.file, trusted ?? plan.check);
+      if (found === 'failed') ranges.endTrust();
       if (typeof found === 'string' || !isCurrent(plan)) return undefined;
       const cached = port.cachedPages(lease.file, found.position, found.length);
-      if (cached === 'some') return undefined;
+      if (trusted !== undefined)
+        return cached === 'all' && ranges.isTrusted(verified)
+          ? this.#result({ ...plan, check: trusted }, found, true)
+          : undefined;
+      if (cached === 'all') this.#seesCache = true;
+      else if (cached === 'some' || this.#seesCache) return undefined;
+      const { baseOffset: from, nextOffset: to } = found;
+      verified.add({ from, to, isDense: found.records === to - from, atMs });
       return this.#result(plan, found, cached === 'all');
     } finally {
       lease.release();
@@ -95,7 +151,7 @@ export class RangeReads {
 
   #result(
     { log, segment, truncations, check }: RangePlan,
-    found: CheckedBatches,
+    found: IntactBatches,
     mustBeCached: boolean,
   ): RangeRead {
     if (this.#unsent >= this.#options.unsentMax) return undefined;
@@ -120,6 +176,12 @@ export class RangeReads {
       lease.release();
     };
     const end = { segment, position: position + length, truncations };
-    return { parts: [], chunks: [], bytes: length, end, inFile: { range, nextOffset, records, release } };
+    return {
+      parts: [],
+      chunks: [],
+      bytes: length,
+      end,
+      inFile: { range, nextOffset, records, isTrusted: check.isTrusted === true, release },
+    };
   }
 }

@@ -38,6 +38,8 @@ export interface BatchesInFile {
   readonly range: FileRange;
   readonly nextOffset: number;
   readonly records: number;
+  /** An earlier verification stands in for a new one. */
+  readonly isTrusted: boolean;
   release(): void;
 }
 
@@ -47,9 +49,10 @@ export function releaseRead({ chunks, inFile }: ReadResult): void {
 }
 
 /** The way of fetched bytes to their socket. */
-export type SendPath = 'copy' | 'sendfile';
+export type SendPath = 'copy' | 'sendfile' | 'sendfile_trusted';
 
-export const sendPathOf = ({ inFile }: ReadResult): SendPath => (inFile === undefined ? 'copy' : 'sendfile');
+export const sendPathOf = ({ inFile }: ReadResult): SendPath =>
+  inFile === undefined ? 'copy' : inFile.isTrusted ? 'sendfile_trusted' : 'sendfile';
 
 /** A position between two batches of a segment file. */
 export interface FilePlace {

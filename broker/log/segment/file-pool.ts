@@ -3,6 +3,7 @@
 // take a lease.
 
 import { type Disk, DiskError, type DiskFile } from '../../../common/port/disk.ts';
+import type { TrustPorts } from './segment-ranges.ts';
 
 interface Entry {
   readonly file: DiskFile;
@@ -31,6 +32,8 @@ export async function syncAndRelease(lease: FileLease): Promise<void> {
 }
 
 export class FilePool {
+  /** With it, appends to these files count as verifications. A broker sets it after its recovery. */
+  trust: TrustPorts | undefined;
   readonly #disk: Disk;
   readonly #filesMax: number;
   /** Ordered by last use, oldest first. */

@@ -34,13 +34,13 @@ export class OffsetIndex {
     this.#positions = positions;
   }
 
-  /** Number of entries with a relative offset at or below `relativeOffset`. */
-  #rank(relativeOffset: number): number {
+  /** Number of entries that are at or below `value` in this column. */
+  #rank(value: number, column = this.#offsets): number {
     let low = 0;
     let high = this.#count;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#offsets[middle]! <= relativeOffset) low = middle + 1;
+      if (column[middle]! <= value) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -56,6 +56,12 @@ export class OffsetIndex {
   lookupAbove(relativeOffset: number): number | undefined {
     const rank = this.#rank(relativeOffset - 1);
     return rank === this.#count ? undefined : this.#positions[rank];
+  }
+
+  /** The greatest position of an entry at or below `position`; 0 when there is none. */
+  positionBelow(position: number): number {
+    const rank = this.#rank(position, this.#positions);
+    return rank === 0 ? 0 : this.#positions[rank - 1]!;
   }
 
   /** Removes the entries from `relativeOffset` on. */

@@ -121,7 +121,12 @@ export class Segment {
     indexIntervalBytes: number,
     now?: number,
   ): void {
-    this.#context.files.use(this.logPath).writeSync(buffers, this.size);
+    const { files } = this.#context;
+    const file = files.use(this.logPath);
+    file.writeSync(buffers, this.size);
+    // Compaction appends without a time. Its copies are verified at their first read.
+    if (files.trust !== undefined && now !== undefined)
+      this.ranges.onAppend(file, buffers, batches.at(-1)!.lastOffset + 1, files.trust);
     if (this.size === 0) this.firstWriteTime = now;
     this.#lastWriteTime = now;
     for (const batch of batches) {

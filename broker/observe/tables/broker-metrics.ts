@@ -316,7 +316,7 @@ export const storageMetrics: Readonly<
   diskReads: counter('caudal_disk_read_bytes_total', 'Bytes read from segment files.'),
   sentBytes: counter(
     'caudal_fetch_path_bytes_total',
-    'Record bytes in responses to consumers and followers, by path: copy (through the event loop) or sendfile.',
+    'Record bytes in responses to consumers and followers, by path: copy (through the event loop), sendfile (verified for this response) or sendfile_trusted (verified earlier).',
     ['path'],
   ),
   decompressionRefusals: counter(

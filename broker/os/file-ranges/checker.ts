@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import type { MessagePort } from 'node:worker_threads';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import type { BatchCheckResult } from '../../../common/port/file-ranges.ts';
-import { checkBatches } from '../../../common/protocol/stored-batches.ts';
+import { checkBatches } from '../../../common/protocol/stored/check-batches.ts';
 import type { LinuxCalls } from './linux-calls.ts';
 import type { CheckJob, CheckJobAnswer } from './thread-messages.ts';
 
@@ -18,6 +18,7 @@ export function serveChecks(port: MessagePort, calls: LinuxCalls): void {
   const free: Uint8Array[] = [];
   const run = async ({ file, check }: CheckJob): Promise<BatchCheckResult> => {
     const isCached = calls.cachedPages(file, check.from, check.to - check.from) === 'all';
+    if (check.isTrusted === true && !isCached) return 'failed';
     const usual = free.pop() ?? new Uint8Array(bufferBytes);
     let buffer = usual;
     const steps = checkBatches(check, nodeCrc32c);

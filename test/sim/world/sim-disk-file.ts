@@ -2,7 +2,7 @@
 
 import { assert } from '../../../common/base/assert.ts';
 import type { Prng } from '../../../common/base/prng.ts';
-import { DiskError, type DiskFile } from '../../../common/port/disk.ts';
+import { DiskError, type DiskFile, type ReadListener } from '../../../common/port/disk.ts';
 import type { SimInode } from './sim-inode.ts';
 
 /** Faults of calls on a file. Probabilities are per call. */
@@ -52,6 +52,7 @@ export class SimDiskFile implements DiskFile {
   readonly #inode: SimInode;
   readonly #writable: boolean;
   #closed = false;
+  #onRead: ReadListener | undefined;
 
   constructor(disk: FileDevice, { path, inode, writable }: SimFileOptions) {
     this.path = path;
@@ -116,6 +117,7 @@ export class SimDiskFile implements DiskFile {
 
   readSync(into: Uint8Array, position: number): number {
     this.#assertUsable();
+    this.#onRead?.(position, into.byteLength);
     const count = this.#inode.read(into, position);
     const { readBitFlip } = this.#disk.faults;
     if (readBitFlip > 0 && count > 0 && this.#disk.prng.chance(readBitFlip)) {
@@ -134,6 +136,10 @@ export class SimDiskFile implements DiskFile {
     const count = this.readSync(into, position);
     this.#closed = wasClosed;
     return count;
+  }
+
+  watchReads(listener: ReadListener): void {
+    this.#onRead = listener;
   }
 
   truncate(size: number): void {

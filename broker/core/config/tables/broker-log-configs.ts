@@ -404,6 +404,16 @@ export const brokerLogConfigDefinitions = [
     documentation: 'Default of the same setting for topics.',
   },
   {
+    name: 'caudal.verification.trust.ms',
+    type: 'long',
+    default: '300000',
+    valid: { min: 0 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation:
+      'Longest time for which the broker sends stored records again without verifying their checksums, while their pages are in the page cache. It counts from their append or their last verification. With 0, the broker does not use sendfile, and verifies all bytes that it reads from a file before it sends them.',
+  },
+  {
     name: 'log.wal.file.bytes',
     type: 'int',
     default: '33554432',
