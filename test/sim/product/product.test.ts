@@ -10,6 +10,7 @@ import { seedOfRun } from '../../support/seed.ts';
 import {
   run,
   runWithAllActions,
+  runWithFileRanges,
   runWithKeptRecords,
   runWithRacks,
   runWithRegistry,
@@ -26,6 +27,9 @@ const requiredCases = [
   'record from the bucket',
   'aborted transaction',
   'run that is written once',
+  'verified file range',
+  'trusted file range',
+  'evicted page',
   'commit of the consumer group',
   'accept',
   'release',
@@ -88,6 +92,7 @@ test(`no record is lost, replaced or skipped unless a command has said so (${see
     results.push(
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithAllActions, all.slice(0, 2))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRegistry, all.slice(0, 1))),
+      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithFileRanges, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithKeptRecords, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithTopicChanges, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRacks, all.slice(0, 1))),

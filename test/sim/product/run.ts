@@ -8,7 +8,8 @@ import { SentValues } from './clients/sent-values.ts';
 import { runTwoClusters } from './mirror/mirror-run.ts';
 import { ProductCluster, type ProductRunParts } from './product-cluster.ts';
 import { replayOf } from './replay.ts';
-import { atTarget, loseLeader, type Setup, setupOf, splitFrames, tried } from './setup.ts';
+import { atTarget, fileRanges, loseLeader, type Setup, setupOf, splitFrames, tried } from './setup.ts';
+import { Prng } from '../../../common/base/prng.ts';
 
 export interface ProductRun extends Run {
   /** How often the run has met each situation. */
@@ -54,6 +55,8 @@ export async function run(seed: number, words: readonly string[] = []): Promise<
     if (setup.plot.length > 0) note(`plot: ${setup.plot.join(', ')}`);
     for (const name of setup.features) count(tried(name));
     if (!setup.features.has(splitFrames)) world.network.keepFramesWhole();
+    if (setup.features.has(fileRanges))
+      world.fileRanges = { prng: new Prng(seed), evictionChance: 0.05, count };
     const parts = { world, note, count, sent: new SentValues(), account: new Account() };
     return setup.features.has('mirror') ? runTwoClusters(parts, setup) : runOneCluster(parts, setup);
   };
@@ -101,6 +104,10 @@ export const runWrittenOnce = (seed: number): Promise<ProductRun> =>
 /** Racks and machines fail, and a restore places the replicas in them. */
 export const runWithRacks = (seed: number): Promise<ProductRun> =>
   run(seed, ['racks', 'tiered', 'group', 'add partitions', 'restore the newest point']);
+
+/** Readers get ranges of files that compaction replaces and elections truncate. */
+export const runWithFileRanges = (seed: number): Promise<ProductRun> =>
+  run(seed, [fileRanges, 'compacted', 'transactions', 'group', 'kill', loseLeader]);
 
 /** The schema registry with both kinds of losses. */
 export const runWithRegistry = (seed: number): Promise<ProductRun> =>

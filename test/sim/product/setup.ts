@@ -58,6 +58,10 @@ export const splitFrames = 'split frames';
 const splitChance = 0.2;
 const splitSalt = 0x5b11_7000;
 
+/** Stored records leave as ranges of their files, and the disks evict pages. Lower seeds are stored in tests, and keep their runs. */
+export const fileRanges = 'file ranges';
+const hasFileRanges = (seed: number): boolean => seed >= 1_000 && seed % 4 !== 0;
+
 /** Five brokers share racks and machines, which fail as a whole. */
 const racks = 'racks';
 const racksChance = 0.1;
@@ -71,6 +75,7 @@ export type Feature =
   | typeof writtenOnce
   | typeof registry
   | typeof mirror
+  | typeof fileRanges
   | typeof splitFrames
   | typeof racks;
 
@@ -107,6 +112,7 @@ export const allFeatures: readonly Feature[] = [
   writtenOnce,
   registry,
   mirror,
+  fileRanges,
   splitFrames,
   racks,
 ];
@@ -151,6 +157,7 @@ export function setupOf(prng: Prng, choices: Choices, words: readonly string[]):
   // The oldest consumers cannot get a record that exceeds their limit.
   if (features.has('large records')) features.delete(oldClients);
   if (hasMirror) features.add(mirror);
+  if (words.length > 0 ? words.includes(fileRanges) : hasFileRanges(prng.seed)) features.add(fileRanges);
   choose(splitFrames, prng.seed ^ splitSalt, splitChance);
   choose(racks, prng.seed ^ racksSalt, racksChance);
   const actions = some(choices.actions, 2, 6);

@@ -25,7 +25,7 @@ interface BrokerMachine {
 }
 
 interface SimBrokerOptions
-  extends Partial<Pick<BrokerOptions, 'onWait' | 'ending' | 'clusterId' | 'hasExisted'>> {
+  extends Partial<Pick<BrokerOptions, 'onWait' | 'ending' | 'clusterId' | 'hasExisted' | 'traffic'>> {
   /** Each as `name=value`. */
   readonly settings?: readonly string[];
   /** Called on a fatal error of the broker. Without it, the test fails. */

@@ -61,6 +61,11 @@ export class SimDiskFile implements DiskFile {
     this.#writable = writable;
   }
 
+  get openInode(): SimInode {
+    this.#assertUsable();
+    return this.#inode;
+  }
+
   size(): number {
     this.#assertUsable();
     return this.#inode.size;

@@ -7,6 +7,8 @@
 // that the file had since its last sync. A size can survive without its data (zeros), and data without its size (truncated).
 
 import type { Prng } from '../../../common/base/prng.ts';
+import type { CachedPages } from '../../../common/port/file-ranges.ts';
+import { assert } from '../../../common/base/assert.ts';
 
 export const pageBytes = 4096;
 export const sectorBytes = 512;
@@ -42,9 +44,48 @@ export class SimInode {
   #sizes: number[] = [0];
   /** Pages that a failed sync has marked as clean although the device does not have them. */
   readonly #lost: Map<number, Page> = new Map<number, Page>();
+  /** Pages that have left the page cache. `#cached` has the content with which they return. */
+  #evicted: Set<number> | undefined;
+
+  #isClean(index: number): boolean {
+    const page = this.#cached[index];
+    return page !== undefined && (page === this.#durable[index] || page === this.#lost.get(index));
+  }
+
+  /** Evicts the page of this byte. Returns false if it is dirty. */
+  evict(position: number): boolean {
+    const index = Math.floor(position / pageBytes);
+    if (!this.#isClean(index)) return false;
+    this.#cached[index] = this.#durable[index];
+    (this.#evicted ??= new Set()).add(index);
+    return true;
+  }
+
+  /** Flips a bit of a clean page on the device. The page cache keeps the right one. */
+  damageDevice(position: number): void {
+    const [index, within] = pieceAt(position, 1);
+    assert(this.#isClean(index), 'a write-back would repair a dirty page');
+    this.#durable[index] = this.#durable[index]!.map((byte, at) => (at === within ? byte ^ 1 : byte));
+    if (this.#evicted?.has(index) === true) this.#cached[index] = this.#durable[index];
+    else this.#lost.set(index, this.#cached[index]);
+  }
+
+  cachedPages(position: number, length: number): CachedPages {
+    const pages = pagesOf(position, length);
+    const cached = pages.filter(
+      (index) => index * pageBytes < this.size && this.#evicted?.has(index) !== true,
+    );
+    return cached.length === pages.length ? 'all' : cached.length === 0 ? 'none' : 'some';
+  }
+
+  #load(position: number, length: number): void {
+    if (this.#evicted !== undefined)
+      for (const index of pagesOf(position, length)) this.#evicted.delete(index);
+  }
 
   read(into: Uint8Array, position: number): number {
     const count = Math.max(0, Math.min(into.byteLength, this.size - position));
+    this.#load(position, count);
     for (let at = 0; at < count; ) {
       const [index, within, length] = pieceAt(position + at, count - at);
       const page = this.#cached[index];
@@ -56,6 +97,7 @@ export class SimInode {
   }
 
   write(bytes: Uint8Array, position: number): void {
+    this.#load(position, bytes.byteLength);
     overlay(this.#cached, bytes, position);
     this.#resize(Math.max(this.size, position + bytes.byteLength));
   }
@@ -227,4 +269,9 @@ function zeroBeyond(pages: Page[], size: number): void {
 function pieceAt(position: number, left: number): [number, number, number] {
   const within = position % pageBytes;
   return [Math.floor(position / pageBytes), within, Math.min(left, pageBytes - within)];
+}
+
+function pagesOf(position: number, length: number): number[] {
+  const first = Math.floor(position / pageBytes);
+  return Array.from({ length: Math.ceil((position + length) / pageBytes) - first }, (_, at) => first + at);
 }

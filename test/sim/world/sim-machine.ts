@@ -25,12 +25,14 @@ import { SimRandom } from './sim-random.ts';
 import { simSchemaChecks } from './sim-schema-checks.ts';
 import type { SimHost } from './sim-stream.ts';
 import type { SimTimers } from './sim-timers.ts';
+import { simFileRanges, type SimRangeOptions } from './sim-file-ranges.ts';
 
 export interface MachineSurroundings {
   readonly timers: SimTimers;
   readonly network: SimNetwork;
   readonly prng: Prng;
   readonly bucket?: SimBucket | undefined;
+  readonly fileRanges?: SimRangeOptions | undefined;
 }
 
 const diskLatencyMs = {
@@ -178,6 +180,7 @@ export class SimMachine {
       compression: noCompression,
       converter: simConverter(process),
       schemaChecks: simSchemaChecks(process),
+      fileRanges: this.#world.fileRanges && simFileRanges(process, this.#world.fileRanges),
       cryptography: nodeCryptography,
       logger: this.logger,
     };

@@ -7,6 +7,7 @@ import { startBroker } from './sim-broker.ts';
 import type { SimBucket } from './sim-bucket.ts';
 import type { SimMachine } from './sim-machine.ts';
 import type { SimWorld } from './sim-world.ts';
+import { noTraffic, type TrafficObserver } from '../../../broker/server/traffic.ts';
 
 /** Time after which the service manager starts a failed process again. */
 const retryMs = 1_000;
@@ -137,7 +138,14 @@ export class SimServer {
   #start(): void {
     const onFatal = (error: Error): void => this.#world.fail(error);
     const onOpened = (broker: Broker): void => void (this.#opened = broker);
-    const started = startBroker(this.machine, { settings: this.settings, onFatal, onOpened });
+    const traffic: TrafficObserver = {
+      ...noTraffic,
+      onFetched: (_topic, _bytes, _byFollower, path = 'copy') => {
+        if (path !== 'copy')
+          this.#world.fileRanges?.count(path === 'sendfile' ? 'verified file range' : 'trusted file range');
+      },
+    };
+    const started = startBroker(this.machine, { settings: this.settings, onFatal, onOpened, traffic });
     this.#broker = started;
     const serving = started.then(
       (broker) => {

@@ -9,6 +9,7 @@
 //
 // Invariants:
 // - data stays in order
+// - a range of a file is read late: after a delay, and when all bytes before it are in the window
 // - `done` of each write is called once, when its last byte is in the window or the stream is closed
 // - `onClose` of a handler is called once, after the last byte that arrives
 
@@ -18,6 +19,8 @@ import type { Stream, StreamHandler } from '../../../common/port/network.ts';
 import type { Timers } from '../../../common/port/timers.ts';
 import { SimProcess } from './sim-process.ts';
 import type { SimTimers } from './sim-timers.ts';
+import type { StreamPart } from '../../../common/port/file-ranges.ts';
+import { readRange } from './sim-file-ranges.ts';
 
 /** State that all streams of one network share. */
 export interface SimWire {
@@ -64,6 +67,11 @@ export class SimStream implements Stream {
   #handler: StreamHandler | undefined;
   #queue: QueuedWrite[] = [];
   #queuedBytes = 0;
+  /** The parts of a write with ranges and of all later writes, each followed by its callback. */
+  readonly #late: (StreamPart | (() => void))[] = [];
+  #lateBytes = 0;
+  #endsAfterLate = false;
+  readonly sendsFiles = true;
   /** Bytes that were taken from the queue, but are not acknowledged by the peer yet. */
   #windowUsed = 0;
   /** Packets in transit, in the order of sending. While the link is cut, the first one waits, and all others behind it. */
@@ -114,6 +122,37 @@ export class SimStream implements Stream {
   }
 
   write(buffers: readonly Uint8Array[], done: () => void): void {
+    if (this.#late.length > 0) this.writeRanges(buffers, done);
+    else this.#enqueue(buffers, done);
+  }
+
+  writeRanges(parts: readonly StreamPart[], done: () => void): void {
+    const isIdle = this.#late.length === 0;
+    this.#late.push(...parts, done);
+    for (const { length } of parts) this.#lateBytes += length;
+    const { prng } = this.#wire;
+    if (isIdle) this.#host.timers.after(prng.unit() * (prng.chance(0.1) ? 50 : 1), () => this.#sendLate());
+  }
+
+  /** The first entry stays in the list until it is sent. */
+  #sendLate(): void {
+    const [part] = this.#late;
+    if (part === undefined) return this.#endsAfterLate ? this.endWriting() : undefined;
+    const next = (): void => {
+      this.#late.shift();
+      this.#sendLate();
+    };
+    if (typeof part === 'function') {
+      this.#finish({ done: part });
+      return next();
+    }
+    this.#lateBytes -= part.length;
+    const bytes = part instanceof Uint8Array ? part : this.#destroyed ? undefined : readRange(part);
+    if (bytes === undefined) this.destroy();
+    this.#enqueue(bytes === undefined ? [] : [bytes], next);
+  }
+
+  #enqueue(buffers: readonly Uint8Array[], done: () => void): void {
     const written = Buffer.concat(buffers);
     const bytes = this.filter?.(written) ?? written;
     if (bytes.length === 0 || this.#destroyed || this.#ending) {
@@ -126,7 +165,7 @@ export class SimStream implements Stream {
   }
 
   queuedBytes(): number {
-    return this.#queuedBytes;
+    return this.#queuedBytes + this.#lateBytes;
   }
 
   pause(): void {
@@ -145,6 +184,8 @@ export class SimStream implements Stream {
 
   /** For clients: ends the sending side only, and continues to read. */
   endWriting(): void {
+    this.#endsAfterLate = this.#late.length > 0;
+    if (this.#endsAfterLate) return;
     this.#ending = true;
     this.#pump();
   }
@@ -192,7 +233,7 @@ export class SimStream implements Stream {
     else callback();
   }
 
-  #finish(write: QueuedWrite): void {
+  #finish(write: Pick<QueuedWrite, 'done'>): void {
     write.done();
     if (!this.#isCloseReported) this.#handler?.onDrain();
   }

@@ -5,6 +5,7 @@ import { SimBucket } from './sim-bucket.ts';
 import { SimMachine } from './sim-machine.ts';
 import { SimNetwork } from './sim-network.ts';
 import { SimTimers } from './sim-timers.ts';
+import type { SimRangeOptions } from './sim-file-ranges.ts';
 
 /** A story that takes longer is considered hung. */
 const storyMsMax = 600_000;
@@ -17,6 +18,8 @@ export class SimWorld {
   #failure: { readonly error: unknown } | undefined;
   /** Undefined until `addBucket`. */
   bucket: SimBucket | undefined;
+  /** With it, the brokers of new machines send ranges of files. */
+  fileRanges: SimRangeOptions | undefined;
   /** Checks invariants. If it throws, the story fails. */
   afterEachEvent: () => void = () => {};
 

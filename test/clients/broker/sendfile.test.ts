@@ -1,0 +1,186 @@
+// Tests that a real broker sends stored records by sendfile: intact, and only to the client that has asked for them.
+
+import assert from 'node:assert/strict';
+import { closeSync, openSync, readdirSync, writeSync } from 'node:fs';
+import net from 'node:net';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { openLinuxCalls } from '../../../broker/os/file-ranges/linux-calls.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
+import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
+import { mustRun } from '../../support/process.ts';
+import { installKcat } from '../../support/programs/kcat.ts';
+import { until } from '../../support/until.ts';
+import { record } from '../../support/wire/batch.ts';
+import { WireClient } from '../../support/wire/client.ts';
+import { requestBody, requestFrame, withLength } from '../../support/wire/request-frame.ts';
+import { fetchOf } from '../../support/wire/requests.ts';
+import { incrementalAlterConfigsApi } from '../../../common/protocol/generated/incremental-alter-configs.ts';
+
+const onLinux = { skip: process.platform !== 'linux' && 'only Linux has this path' };
+const topics = ['a', 'b', 'c'];
+/** Together they exceed the buffers of a connection. */
+const valuesOf = (topic: string): string[] =>
+  Array.from({ length: 80 }, (_, at) => `${at}`.padEnd(100_000, topic));
+let broker: CaudalPeer;
+let client: WireClient;
+
+const logOf = (topic: string): string => join(broker.dataFolder, `${topic}-0`, `${'0'.repeat(20)}.log`);
+
+async function sentBytes(path: string): Promise<number> {
+  const text = await (await fetch(`http://${broker.admin}/metrics`)).text();
+  const lines = text.matchAll(new RegExp(`^caudal_fetch_path_bytes_total\\{path="${path}"\\} (.+)$`, 'gm'));
+  return [...lines].reduce((sum, [, value]) => sum + Number(value), 0);
+}
+
+/** Records are copied while the threads start. */
+async function untilThreadsRun(): Promise<void> {
+  const earlier = await sentBytes('sendfile.*');
+  await until('a fetch uses sendfile', async () => {
+    await client.fetchPartition('c', {});
+    return (await sentBytes('sendfile.*')) > earlier;
+  });
+}
+
+const fetchFrame = (topic: string): Uint8Array =>
+  requestFrame(fetchApi, 11, requestBody(fetchApi, 11, fetchOf(topic, { partitionMaxBytes: 16 << 20 })));
+
+function connect(): net.Socket {
+  return net.connect({ host: '127.0.0.1', port: Number(broker.bootstrap.split(':')[1]) });
+}
+
+before(async () => {
+  broker = await startCaudal();
+  client = await WireClient.connect(broker.bootstrap);
+  for (const topic of topics) {
+    await client.createTopic(topic);
+    for (const value of valuesOf(topic)) await client.append(topic, [record(value)]);
+  }
+  await client.close();
+  await broker.stop();
+  await broker.start();
+  client = await WireClient.connect(broker.bootstrap);
+});
+after(async () => {
+  await client.close();
+  await broker.remove();
+});
+
+test('kcat reads by sendfile with checks of the CRC, and its second pass is trusted', onLinux, async (t) => {
+  await installKcat();
+  await untilThreadsRun();
+  const pass = async (path: string): Promise<void> => {
+    const earlier = await sentBytes(path);
+    const { stdout } = await mustRun('kcat', [
+      '-b',
+      broker.bootstrap,
+      '-C',
+      '-t',
+      'a',
+      '-e',
+      '-X',
+      'check.crcs=true',
+    ]);
+    assert.ok(stdout.toString() === `${valuesOf('a').join('\n')}\n`, 'kcat prints other values');
+    assert.ok((await sentBytes(path)) - earlier > 6e6, `most bytes take the path ${path}`);
+  };
+  await pass('sendfile');
+  const file = openSync(logOf('a'), 'r');
+  const showsCache = openLinuxCalls().cachedPages(file, 0, 1) === 'all';
+  closeSync(file);
+  t.diagnostic(`cachestat works here: ${showsCache}`);
+  await pass(showsCache ? 'sendfile_trusted' : 'sendfile');
+});
+
+/** Resolves with false if the connection gets a byte that is not of its response. It closes after `closeAt` bytes. */
+function readsOwnBytes(
+  topic: string,
+  expected: Uint8Array,
+  closeAt: number,
+  resets: boolean,
+): Promise<boolean> {
+  const socket = connect();
+  let received = 0;
+  let isOwn = true;
+  socket.write(fetchFrame(topic));
+  socket.on('data', (bytes: Buffer) => {
+    isOwn &&= bytes.equals(expected.subarray(received, received + bytes.length));
+    received += bytes.length;
+    if (isOwn && received < closeAt) return;
+    if (resets) socket.resetAndDestroy();
+    else socket.destroy();
+  });
+  return new Promise((resolve, reject) => {
+    socket.on('error', reject).on('close', () => resolve(isOwn && received >= closeAt));
+  });
+}
+
+test(
+  '3,000 connections that close during a response get only their own bytes, and leave no descriptor',
+  onLinux,
+  async () => {
+    await untilThreadsRun();
+    const expected: Uint8Array[] = [];
+    for (const topic of topics) {
+      client.connection.send(fetchFrame(topic));
+      expected.push(withLength(await client.connection.nextFrame()));
+    }
+    const copied = await sentBytes('copy');
+    const descriptors = (): number => readdirSync(`/proc/${broker.pid}/fd`).length;
+    const descriptorsBefore = descriptors();
+    let next = 0;
+    const connectInTurn = async (): Promise<void> => {
+      for (let number = next++; number < 3_000; number = next++) {
+        const response = expected[number % 3]!;
+        const closeAt = number % 100 === 0 ? response.length : 1 + (number % 7) * 40_000;
+        assert.ok(
+          await readsOwnBytes(topics[number % 3]!, response, closeAt, number % 2 === 0),
+          `connection ${number} gets other bytes than its response`,
+        );
+      }
+    };
+    await Promise.all(Array.from({ length: 24 }, connectInTurn));
+    assert.equal(await sentBytes('copy'), copied);
+    await until('the broker has closed all descriptors', () => descriptors() <= descriptorsBefore);
+  },
+);
+
+async function assertFindsDamage(topic: string): Promise<void> {
+  const file = openSync(logOf(topic), 'r+');
+  writeSync(file, '!', 4_050_000);
+  closeSync(file);
+  assert.equal((await client.fetchPartition(topic, { offset: 40 })).errorCode, errorCode.KAFKA_STORAGE_ERROR);
+}
+
+test('a broker stops during a stalled response, and its next process finds damage', onLinux, async () => {
+  await untilThreadsRun();
+  const stalled = connect().on('error', () => {});
+  stalled.write(fetchFrame('b'));
+  await new Promise((resolve) => stalled.once('readable', resolve));
+  await broker.stop();
+  stalled.destroy();
+  await broker.start();
+  client = await WireClient.connect(broker.bootstrap);
+  await untilThreadsRun();
+  await client.fetchPartition('b', { partitionMaxBytes: 1 });
+  await assertFindsDamage('b');
+});
+
+test(
+  'with caudal.verification.trust.ms=0, a broker finds a change of records that it has just sent',
+  onLinux,
+  async () => {
+    await untilThreadsRun();
+    const configs = [{ name: 'caudal.verification.trust.ms', configOperation: 0, value: '0' }];
+    const request = { resources: [{ resourceType: 4, resourceName: '', configs }], validateOnly: false };
+    const { responses } = await client.request(incrementalAlterConfigsApi, 1, request);
+    assert.equal(responses[0]!.errorCode, errorCode.NONE);
+    const copied = await sentBytes('copy');
+    await until('a fetch is copied', async () => {
+      await client.fetchPartition('c', {});
+      return (await sentBytes('copy')) > copied;
+    });
+    await assertFindsDamage('c');
+  },
+);

@@ -1,0 +1,177 @@
+// Stories of ranges of files, and of the trust in their verification.
+
+import assert from 'node:assert/strict';
+import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
+import { nextOffsetOf, offsetAfter, recordCountOf } from '../../../broker/log/read/log-reader.ts';
+import { ReadInterrupted, releaseRead, sendPathOf } from '../../../broker/log/read/read-result.ts';
+import type { Dispatcher } from '../../../broker/server/dispatch.ts';
+import type { InFlightRequest } from '../../../broker/server/connection/in-flight-request.ts';
+import { ResponseSender } from '../../../broker/server/connection/response-sender.ts';
+import { WriterPool } from '../../../broker/server/connection/writer-pool.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import type { Stream } from '../../../common/port/network.ts';
+import type { Writer } from '../../../common/protocol/writer.ts';
+import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
+import { readRange } from '../world/sim-file-ranges.ts';
+import type { SimWorld } from '../world/sim-world.ts';
+import { RangeFixture, unsentMax } from './range-fixture.ts';
+
+/** In the batch at offset 5, and in no page with a header. */
+const damagedByte = 56_000;
+
+async function assertStopsAtDamage(fixture: RangeFixture): Promise<void> {
+  assert.equal(offsetAfter(await fixture.read()), 5, 'a damaged batch is served');
+  await assert.rejects(fixture.read({ offset: 5 }), CorruptLogError);
+}
+
+async function comparedWithCopies(world: SimWorld): Promise<void> {
+  const { prng } = world;
+  const fixture = new RangeFixture(world, {
+    indexIntervalBytes: prng.pick([0, 4096, 100_000]),
+    segmentBytes: 200_000,
+  });
+  const paths = new Set<string>();
+  for (let step = 0; step < 300; step++) {
+    const records = Array.from({ length: prng.between(1, 4) }, () =>
+      record('v'.repeat(prng.pick([1, 100, 2_000]))),
+    );
+    // Compaction leaves batches with fewer records than offsets.
+    fixture.append(batchOf(records, prng.chance(0.01) ? { lastOffsetDelta: 9 } : {}));
+    if (prng.chance(0.03)) fixture.log.active.ranges.endTrust();
+    const offset = prng.below(fixture.log.logEndOffset);
+    const fileRangeBelow = prng.between(offset, fixture.log.logEndOffset);
+    const maxBytes = prng.between(1, 100_000);
+    const read = await fixture.read({ offset, maxBytes, fileRangeBelow });
+    paths.add(sendPathOf(read));
+    if (read.inFile === undefined) continue;
+    const { nextOffset, range } = read.inFile;
+    assert.ok(nextOffset <= fileRangeBelow && read.bytes <= maxBytes, 'a range exceeds its limits');
+    const { parts } = await fixture.stored.cold({ offset, limitOffset: nextOffset });
+    assert.ok(Buffer.concat(parts).equals(readRange(range)!), 'a range has other bytes than a copy');
+    assert.deepEqual(
+      [nextOffset, read.inFile.records],
+      [nextOffsetOf(parts), recordCountOf(parts)],
+      'a range has a wrong summary',
+    );
+    releaseRead(read);
+  }
+  assert.equal(paths.size, 3);
+}
+
+/** Returns the bytes that a client gets of a range, if other batches replace its end at this moment. */
+async function receivedBytes(world: SimWorld, moment: 'never' | 'encoded' | 'flushed'): Promise<number> {
+  const fixture = await RangeFixture.filled(world);
+  const { range } = (await fixture.read()).inFile!;
+  let received = 0;
+  const ignore = (): undefined => undefined;
+  const handler = {
+    nextBuffer: ignore,
+    onClose: ignore,
+    onDrain: ignore,
+    onBytes: (bytes: Uint8Array) => void (received += bytes.length),
+  };
+  const accepted = Promise.withResolvers<Stream>();
+  const host = world.network.host('10.0.0.1');
+  const { port } = await host.listen('10.0.0.1', 0, (stream) => {
+    accepted.resolve(stream);
+    return handler;
+  });
+  await host.connect({ host: '10.0.0.1', port, timeoutMs: 1_000 }, () => handler);
+  const dispatcher = { encode: (writer: Writer) => writer.link(range) } as unknown as Dispatcher;
+  const sender = new ResponseSender({
+    stream: await accepted.promise,
+    dispatcher,
+    writers: new WriterPool(64, 1),
+    onSent: ignore,
+    onEncoded: ignore,
+    onError: ignore,
+  });
+  const replace = (): void => {
+    fixture.log.truncateAt(0, range.length / 2, 5 as Offset);
+    fixture.append(batchOfBytes(range.length));
+  };
+  sender.encode({} as InFlightRequest, {});
+  if (moment === 'encoded') replace();
+  sender.flush();
+  if (moment === 'flushed') replace();
+  await world.sleep(10_000);
+  return received;
+}
+
+export const stories: Readonly<Record<string, (world: SimWorld) => Promise<void>>> = {
+  'a range has the bytes and the summary of a normal read': comparedWithCopies,
+  async 'a truncation closes the connection of an unsent range'(world) {
+    assert.ok((await receivedBytes(world, 'never')) > 0);
+    for (const moment of ['encoded', 'flushed'] as const)
+      assert.equal(await receivedBytes(world, moment), 0, 'a client gets replaced bytes');
+  },
+  async 'a truncation during a verification interrupts the read'(world) {
+    const fixture = await RangeFixture.filled(world);
+    fixture.log.active.ranges.endTrust();
+    const reading = fixture.read();
+    fixture.log.truncateAt(0, 0, 0 as Offset);
+    await assert.rejects(reading, ReadInterrupted);
+  },
+  async 'a range outlives the deletion of its segment'(world) {
+    const fixture = await RangeFixture.filled(world);
+    const read = await fixture.read();
+    const { range } = read.inFile!;
+    fixture.log.roll();
+    for (const path of fixture.log.dropSegments(1)) fixture.stored.disk.remove(path);
+    assert.equal(readRange(range)?.length, read.bytes);
+    releaseRead(read);
+    assert.throws(() => range.file.size(), /file is closed/);
+  },
+  async 'damage on the device is found after an eviction'(world) {
+    const fixture = await RangeFixture.filled(world);
+    fixture.inode.damageDevice(damagedByte);
+    assert.equal(await fixture.pathOf(), 'sendfile_trusted');
+    fixture.inode.evict(damagedByte);
+    await assertStopsAtDamage(fixture);
+  },
+  async 'another read of the broker does not hide an eviction'(world) {
+    const fixture = await RangeFixture.filled(world);
+    const { range } = (await fixture.read()).inFile!;
+    fixture.damageAndEvict(damagedByte);
+    await fixture.stored.cold({ offset: 0 });
+    await assertStopsAtDamage(fixture);
+    assert.ok(range.isRevoked, 'an unsent range has a page from the device');
+  },
+  async 'trust ends when the file is closed'(world) {
+    const fixture = await RangeFixture.filled(world);
+    fixture.log.context.files.closeAll();
+    fixture.damageAndEvict(damagedByte);
+    await fixture.stored.cold({ offset: 0 });
+    await assertStopsAtDamage(fixture);
+  },
+  async 'trust expires, although reads and appends go on'(world) {
+    const fixture = await RangeFixture.filled(world);
+    fixture.stored.flip(0, damagedByte, 0);
+    for (let round = 0; round < 10; round++) {
+      assert.equal(await fixture.pathOf(), 'sendfile_trusted');
+      fixture.append(batchOfBytes(100));
+      await world.sleep(fixture.trustMs / 10);
+    }
+    await assertStopsAtDamage(fixture);
+  },
+  async 'trust ends with a truncation, and begins again with a read'(world) {
+    const fixture = await RangeFixture.filled(world);
+    fixture.log.truncateAt(0, fixture.log.size / 2, 5 as Offset, { timestamp: 1, offset: 4 });
+    assert.equal(await fixture.pathOf(), 'sendfile', 'a truncated segment is trusted');
+    assert.equal(await fixture.pathOf(), 'sendfile_trusted');
+  },
+  async 'nothing is trusted on a system that does not show its page cache'(world) {
+    const fixture = await RangeFixture.filled(world);
+    fixture.port.cachedPages = () => 'none';
+    assert.deepEqual([await fixture.pathOf(), await fixture.pathOf()], ['sendfile', 'sendfile']);
+  },
+  async 'records are copied with a time of 0, and while too many ranges are unsent'(world) {
+    const fixture = await RangeFixture.filled(world);
+    const reads = await Promise.all(Array.from({ length: unsentMax }, () => fixture.read()));
+    assert.equal(await fixture.pathOf(), 'copy');
+    reads.forEach(releaseRead);
+    assert.equal(await fixture.pathOf(), 'sendfile_trusted');
+    fixture.trustMs = 0;
+    assert.equal(await fixture.pathOf(), 'copy');
+  },
+};
