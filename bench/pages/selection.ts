@@ -165,12 +165,12 @@ export const kafkaLeads: readonly KafkaLead[] = [
     key: 'fetchLarge',
     text: 'Large reads of stored records',
     reason:
-      'Kafka sends the bytes without reading them. Caudal verifies each checksum first, so that it does not serve corrupt records.',
+      'Kafka sends the bytes without reading them. Caudal verifies each checksum first, unless it has done so lately.',
   },
   {
     key: 'coreReads',
     text: 'Reads for each core',
-    reason: 'The cause is the same: Caudal reads and verifies each byte that it sends.',
+    reason: 'The cause is the same: Caudal reads and verifies the bytes that it has not verified lately.',
   },
   {
     key: 'coreWritesRate',
