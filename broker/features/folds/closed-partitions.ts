@@ -33,7 +33,7 @@ import { decodeHandover, encodeHandover } from './rules/producer-handover.ts';
 export interface ClosedWrite
   extends ClientBatch,
     Pick<AppendFoldedRequest, 'produceVersion' | 'transactionalId' | 'acks' | 'timeoutMs' | 'batch'> {
-  /** The name of the client in `writers`. */
+  /** The name of the client in `writers` of the fold: the clients that still write to closed partitions. */
   readonly writer: string;
   /** An earlier batch of the connection was refused, and has not been repeated. */
   readonly isBehindRefused: boolean;

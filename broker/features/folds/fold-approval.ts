@@ -1,4 +1,5 @@
 // Asks the coordinators for the groups of a topic that is about to fold, and checks their approvals (`rules/streams-approval.ts`).
+// Kafka Streams loses the state of keys that move, so the request must approve each such application.
 
 import { apiError, type ApiError } from '../../core/controller/api-error.ts';
 import type { FoldPartitionsRequest } from '../../../common/protocol/generated/fold-partitions.ts';

@@ -1,7 +1,7 @@
 // Tells the offset below which all acknowledged records of `_schemas` are. A broker needs it before it answers "not found" or "latest".
 //
 // Only the current leader knows that offset, and a replaced leader may not know of its successor yet. So the leader first catches up with
-// the metadata. If it has no session, or the controller is slow, it commits a probe instead.
+// the metadata. If it has no session, or the controller is slow, it commits a record without effect instead, a *probe*.
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -34,6 +34,7 @@ export async function catchUpWithMetadata({
   membership,
   waits,
 }: CommittedEndOptions): Promise<boolean> {
+  // This is the only broker, so its metadata is always current.
   if (cluster.catchUp === undefined) return true;
   if (membership.mayBeReplaced) return false;
   const deadline = waits.deadlineIn(metadataWaitMs);

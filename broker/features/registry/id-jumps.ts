@@ -1,4 +1,4 @@
-// After a loss of records, clients may still know ids that the log of the registry no longer has. So the registry skips ids.
+// After a loss of records, clients may still know ids that the log of the registry no longer has. So the registry skips ids: a *jump*.
 //
 // The metadata counts the losses, and that count survives them. The log stores a *mark*: the sum of all jumps that it has had. The leader
 // skips the difference before its next write. If a loss takes a jump with it, the mark is lost too, and the next jump includes both.
@@ -21,6 +21,7 @@ export function missingJump(
   clusterId: string,
   mark: string | undefined,
 ): IdSkip | undefined {
+  // The generation counts the restores of this cluster.
   const wanted = generationOf(image) * idsPerRestore + (schemaLossesOf(image) ?? 0) * idsPerLoss;
   const prefix = `${clusterId}:`;
   const done = mark?.startsWith(prefix) === true ? Number(mark.slice(prefix.length)) : 0;

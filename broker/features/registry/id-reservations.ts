@@ -15,10 +15,10 @@ import { type ControllerGate, ProposalError } from '../../host/controller/contro
 import { idsPerLoss } from './id-jumps.ts';
 import type { LedPlace } from './topic-place.ts';
 
-/** Room for 100 schemas in one range. */
+/** The size of a reservation from `firstRangeId` on. A cluster uses only every 10,000th id there, so this is room for 100 schemas. */
 const rangeBlock = 100 * rangeCount;
 
-/** A controller of Apache Kafka or of an older release closes the connection at the request. */
+/** True if all controllers know ReserveSchemaIds. Apache Kafka and older releases close the connection at that request. */
 const mayReserve = ({ keyed }: MetadataImage): boolean =>
   controllersIn(keyed).every(({ features }) => features.some(({ name }) => name === reservationFeature.name));
 

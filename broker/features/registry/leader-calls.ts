@@ -47,6 +47,7 @@ export class LeaderCalls {
 
   /** A failure is a response with an error code and a message. */
   async ask(leader: BrokerId, request: FetchSchemasRequest): Promise<FetchSchemasResponse> {
+    // The offset -1 asks only for the end of the committed records (`committed-end.ts`).
     const peers = request.offset < 0 ? this.#ends : this.#pages;
     try {
       const page = await peers.call(leader, fetchSchemasApi, { request, timeoutMs: fetchTimeoutMs });

@@ -28,7 +28,9 @@ export type SchemaUseCode = (context: BrokerContext, partitions: PartitionsPart)
 
 /** Other features answer two questions of the registry. Their code is loaded together with it. */
 interface RegistrySuppliers {
+  /** The validation tells which topic still needs a subject, before that subject is deleted permanently. */
   readonly loadSchemaUse: () => Promise<SchemaUseCode>;
+  /** Mirrors tell if one of them will create the missing `_schemas`. */
   readonly loadTopicClaim?: () => Promise<TopicClaim>;
 }
 

@@ -1,4 +1,7 @@
 // Answers CallRegistry: an operation of the registry that another node has sent as JSON.
+//
+// With a `principal`, a broker forwards the write of its client, and only the leader takes it. Without one, the sender asks with its own
+// rights, as the operator does.
 
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {

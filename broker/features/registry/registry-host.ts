@@ -1,5 +1,8 @@
 // The topic `_schemas`, as the service of this broker sees it. It joins the view, the writer and the requests to the leader. Requests wait
 // for an election or a load for a limited time, and then fail with the reason.
+//
+// A *catch-up* asks the leader for the end of the committed records, and waits until the view of this broker has reached it. `RegistryLog`
+// in `service/service-ports.ts` describes the methods that the service calls.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -81,6 +84,7 @@ export class RegistryHost implements RegistryLog {
   readonly #pages: ReplicaPages;
   readonly #writer: SchemasWriter;
   readonly #ends: CommittedEndOptions;
+  /** Undefined if there can be no other brokers. */
   readonly #calls: LeaderCalls | undefined;
   readonly feed: ViewFeed;
   #feeding: Promise<void> | undefined;
@@ -154,7 +158,7 @@ export class RegistryHost implements RegistryLog {
     return settingsProblem(configs.topicConfig(image(), schemasTopicName));
   }
 
-  /** Answers FetchSchemas, also for the view of this broker. */
+  /** Answers FetchSchemas, also for the view of this broker. The offset -1 asks only for the end of the committed records. */
   serve(request: FetchSchemasRequest): Promise<FetchSchemasResponse> {
     return request.offset < 0 ? committedEnd(this.#ends, request.topicId) : this.#pages.readAsLeader(request);
   }
@@ -196,7 +200,7 @@ export class RegistryHost implements RegistryLog {
     }
   }
 
-  /** Another broker may have created the topic a moment ago. */
+  /** Returns the empty state only after a catch-up with the metadata, because another broker may have created the topic a moment ago. */
   async #emptyState(): Promise<RegistryState | RegistryUnavailable> {
     const isCurrent = await catchUpWithMetadata(this.#ends);
     const view = this.feed.served;

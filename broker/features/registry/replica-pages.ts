@@ -1,5 +1,8 @@
 // Reads the committed records of `_schemas` from the replica of this broker, one page at a time. The leader reads them for the views of
 // all brokers. Any other replica reads them only for the view of its own broker, while no leader answers.
+//
+// A *page* is one response of FetchSchemas. Its `logVersion` is a random id that changes when segments are replaced or removed. A view uses
+// it to notice a compaction (`schemas-view.ts`).
 
 import type { Offset, TopicId } from '../../../common/base/brand.ts';
 import type { Logger } from '../../../common/port/logger.ts';
@@ -67,7 +70,7 @@ export class ReplicaPages {
     return this.replicaOf(topicId)?.leader;
   }
 
-  /** Waits for new records if the reader has all, and knows this leader. */
+  /** Waits for new records if the reader has all. A reader with another leader epoch gets its answer at once, which confirms its view. */
   async readAsLeader(request: FetchSchemasRequest): Promise<FetchSchemasResponse> {
     const { waits } = this.#options;
     const { topicId, offset, knownLeaderEpoch } = request;
@@ -88,6 +91,7 @@ export class ReplicaPages {
     const replica = this.replicaOf(topicId);
     if (replica === undefined || replica.isRewriting || waits.isStopped) return notLeading();
     const { log } = replica.stored;
+    // The last record of the reader is missing here, or has another leader epoch.
     if (offset > log.logEndOffset || (offset > 0 && epochBefore(log, offset) !== lastEpoch))
       return refusedPage(errorCode.OFFSET_OUT_OF_RANGE, `The topic ${schemasTopicName} has lost records.`);
     const endOffset = Math.min(replica.lastStableOffset, log.writtenOffset);

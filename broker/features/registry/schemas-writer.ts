@@ -88,11 +88,12 @@ export class SchemasWriter {
     return this.#inTurn(() => this.#decide(leader, place, change, deadline));
   }
 
-  /** Commits a record without effect. The followers of a replaced leader do not replicate it. */
+  /** Proves that this broker still leads: it commits a record without effect, which the followers of a replaced leader would not fetch. */
   probe(leader: PartitionLeader): Promise<RegistryUnavailable | undefined> {
     if (this.#nextProbe?.leader === leader) return this.#nextProbe.done;
     const done = this.#inTurn(() => {
       this.#nextProbe = undefined;
+      // Only the mirror may append to a mirrored topic. `isReserved` has nothing to do with the reservations of ids.
       if (leader.isReserved) return Promise.resolve(noProof);
       return this.#commit(leader, [probeRecord]);
     });
@@ -100,6 +101,7 @@ export class SchemasWriter {
     return done;
   }
 
+  /** Runs `work` after all earlier commands have ended. */
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#queued++;
     const result = this.#last.then(work).finally(() => this.#queued--);
@@ -139,6 +141,8 @@ export class SchemasWriter {
         };
       const problem = settingsProblem();
       if (problem !== undefined) return unavailable(problem);
+      // Two steps may have to come first: a jump over lost ids (`id-jumps.ts`), and a reservation of the new id (`id-reservations.ts`).
+      // After either one, the loop decides again.
       const jump = missingJump(image(), clusterId, state.skipMark);
       if (jump === undefined && stored !== undefined && lacksReservation(image(), stored)) {
         if (await this.#reserve(place, stored, deadline)) continue;

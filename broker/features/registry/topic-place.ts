@@ -34,7 +34,7 @@ export type TopicPlace =
   | { readonly kind: 'absent' }
   | { readonly kind: 'leaderless' | 'unusable'; readonly message: string };
 
-/** Returns a message for users if another feature will create the missing topic. It turns `absent` into `unusable`. */
+/** Returns a message for users if a mirror will create the missing topic. The place is then `unusable` instead of `absent`. */
 export type TopicClaim = (image: MetadataImage) => string | undefined;
 
 const unusable = (message: string): TopicPlace => ({ kind: 'unusable', message });
@@ -61,7 +61,7 @@ export function placeOf(image: MetadataImage, claim?: TopicClaim): TopicPlace {
   );
 }
 
-/** A new topic would take the name of the one that has the schemas. */
+/** The registry must not create a topic that a restore, a mirror or an undelete may bring back. The new one would take its name. */
 function placeOfMissing(image: MetadataImage, claim?: TopicClaim): TopicPlace {
   const restore = topicRestoreOf(image, schemasTopicName);
   if (restore !== undefined && isRunning(restore))
@@ -118,6 +118,7 @@ export function schemasTopic(image: MetadataImage): InternalTopic {
         'segment.bytes': config.offsetsTopicSegmentBytes,
         'unclean.leader.election.enable': 'false',
         ...(!mayHaveKafka && { 'flush.mode': 'durable' }),
+        // With `caudal.registry.adopt.topic=false`, the registry writes only to a topic with this setting.
         ...(!adoptsTopic(image) && { [ownedTopicConfig]: 'true' }),
       },
     }),

@@ -41,6 +41,7 @@ export class ViewFeed {
   problem: string | undefined;
   /** Loads after the first one. */
   rebuilds = 0;
+  /** True if `hurry` has asked to end the back-off. */
   #isAwaited = false;
 
   constructor(options: ViewFeedOptions) {
@@ -92,7 +93,7 @@ export class ViewFeed {
     return this.#options.image().topics.visibleByName.get(schemasTopicName)?.id;
   }
 
-  /** Returns false if the leader has not delivered a page. */
+  /** Returns false if the read has failed, so that a back-off follows. A change of the leader or a rebuild of the view is no failure. */
   async #readLeader(place: LedPlace): Promise<boolean> {
     const { image, waits, ask } = this.#options;
     const view = this.#fed!;
@@ -132,7 +133,7 @@ export class ViewFeed {
   async #take(view: SchemasView, page: FetchSchemasResponse): Promise<void> {
     if (view.mayMissTombstone(page)) return this.#rebuild('compaction has removed unread records');
     await view.take(page);
-    // No leader has confirmed the records of the own replica.
+    // A page of the own replica has no leader epoch. So the view is unconfirmed until a leader sends the next page.
     view.confirmedEpoch = page.leaderEpoch;
     if (view.nextOffset >= page.endOffset) this.served = view;
     this.#options.waits.wake();

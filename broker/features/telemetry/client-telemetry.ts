@@ -3,6 +3,8 @@
 // A small payload without compression, as that of the built-in subscription, is decoded at once. Any other is decoded in steps, one in
 // each turn of the event loop. Only a few of those are in flight, and further ones are throttled: a queue would delay the later requests
 // on the connections of all waiting clients.
+//
+// An *instance* is one running client, known by its client instance id. The *sink* exports pushes through OpenTelemetry, if that is set up.
 
 import type { Uuid } from '../../../common/base/brand.ts';
 import { metadataTopicId, zeroUuid } from '../../../common/base/uuid.ts';

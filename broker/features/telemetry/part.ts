@@ -2,6 +2,8 @@
 //
 // Kafka lists the two APIs only if it has a plugin. This broker lists them only if it may want metrics from the client: the client gets
 // the built-in subscription, or the cluster has subscriptions. All other clients never start their telemetry.
+//
+// The *built-in subscription* needs no administrator. It asks recent clients for a few metrics, such as latencies (`rules/summary.ts`).
 
 import type { ClientMetricsSink } from '../../../common/port/client-metrics.ts';
 import { configResourceType } from '../../core/metadata/configs.ts';
@@ -18,7 +20,7 @@ import type { InstanceReport } from '../../../common/admin-api/instance-report.t
 export interface TelemetryPart extends Part {
   /** The summary of the last push of each client instance, the most recent one first. */
   readonly clientReports: () => readonly InstanceReport[];
-  /** Offers all later pushes to the sink. */
+  /** Offers all later pushes to the sink, which exports them through OpenTelemetry. */
   readonly exportClientMetrics: (sink: ClientMetricsSink) => void;
 }
 

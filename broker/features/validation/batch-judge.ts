@@ -1,5 +1,7 @@
 // Validates produced batches against the schema registry. An uncompressed batch with known ids gets its verdict at once. Other batches
 // wait for their decompression, for the registry or for the check of their contents, and each such wait has a limit.
+//
+// A *verdict* is the list of the faults of a batch. The *action* of a fault says if the batch is refused, or is only reported and passes.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { ValidationAction } from '../../../common/admin-api/validation-report.ts';
@@ -31,6 +33,7 @@ export interface JudgedTopic {
 
 interface TopicValidation extends JudgedTopic {
   readonly fields: readonly AcceptedSchemas[];
+  /** Limits the batches of this topic that are checked at once. */
   readonly waits: ConcurrencyLimit;
 }
 
@@ -40,7 +43,7 @@ interface PendingBatch {
   readonly records: Uint8Array;
   /** The strictest action of the checks that are not done yet. It applies if the time ends. */
   actionIfLate: ValidationAction;
-  /** The caller has its verdict. The memory of `records` may have another use now. */
+  /** True after the timeout or the stop of the broker. The caller then has its verdict, and may have reused the memory of `records`. */
   isLate: boolean;
 }
 
@@ -153,7 +156,7 @@ export class BatchJudge {
     return this.#scan(batch, new BatchScan(records, payload, topic.fields, 'contents'));
   }
 
-  /** Contents are checked after each step, because their views need more memory than small records. */
+  /** Checks the collected contents after each step. Each content is a Uint8Array object, which needs more memory than a small record. */
   async #scan(batch: PendingBatch, scan: BatchScan): Promise<BatchVerdict> {
     const { directory, timers } = this.#options;
     const faults: SchemaFault[] = [];
@@ -163,6 +166,7 @@ export class BatchJudge {
         if (!batch.isLate && faults.length < faultsMax)
           faults.push(...(await this.#contentFaults(batch, group)));
       if (state.kind === 'complete') break;
+      // The state is `unfinished`: the step has scanned `recordsPerTurn` records.
       if (!('rules' in state)) {
         await timers.budget.nextSlice();
         continue;
@@ -180,7 +184,7 @@ export class BatchJudge {
     return [...scan.faults, ...faults].sort((one, other) => one.index - other.index);
   }
 
-  /** Returns the reason if that fails. */
+  /** Loads the names of a schema's record types, for subjects that are named after them. Returns the reason if that fails. */
   async #loadTypes(schema: WholeSchema): Promise<string | undefined> {
     const result = await this.#options.checks.recordTypes(schema);
     if (result.kind === 'unavailable') return result.message;

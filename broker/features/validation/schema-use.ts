@@ -29,6 +29,7 @@ async function hasRecords(
     leader === undefined ? [{ topicId: topic.id, partition }] : [],
   );
   const found = await leaderOffsets.findEnds(others);
+  // A number is an error code.
   return found.some((ends) => typeof ends === 'number' || ends.endOffset > ends.startOffset);
 }
 

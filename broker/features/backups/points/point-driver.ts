@@ -131,7 +131,8 @@ export class PointDriver {
     if (ownership.problem?.reason !== 'superseded' || adopts <= begun) return points;
     await ownership.listAgain();
     const image = metadata.image();
-    // The rival may have withdrawn its term, or a person has deleted it.
+    // A *rival* runs on a copy of this cluster's data folders. Its key in the bucket, its *term*, may be gone now: withdrawn by the rival,
+    // or deleted by a person.
     if (ownership.ownsPoints && ownership.rival === undefined) return points;
     if (hasOlderDisks(image, points) || ownership.rival !== undefined)
       throw new PointError(
@@ -187,6 +188,7 @@ export class PointDriver {
       number,
       timeMs,
       failedPartitions,
+      // All replicas of a restore are downloaded, so the point that the restore wrote need not stay.
       ...(!needsPlan(metadata.image()) && { plan: '' }),
     });
     const fields = { number, partitions: point.partitions.length, failedPartitions };

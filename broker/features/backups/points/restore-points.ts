@@ -115,7 +115,8 @@ export class RestorePoints {
     const { calls, check, ownership } = tiered.bucket.link;
     // Without a restore point, no restore can take the bucket.
     const hasPoints = (): boolean => restoreStateOf(metadata.image()).begun > 0;
-    // One node writes them for all. Each node does if it has no controller, or an old one, because its broker may still serve.
+    // The active controller writes the heartbeats for all nodes. Another node writes them if it knows no controller, or one of a release
+    // without heartbeats, because its broker may still serve.
     const stopHeartbeats = startHeartbeats(
       { ports, calls, clusterId: storage.identity.clusterId, intervalMs: config().caudalRemoteHeartbeatMs },
       () => hasPoints() && (isActiveController() || !knowsController() || hasOldController()),

@@ -6,7 +6,7 @@ import type { UnknownTag } from '../../../../common/protocol/reader.ts';
 import { presentFold } from '../../../core/metadata/feature-records/fold.ts';
 import type { RuledTopic } from '../../../host/replication/partition-rules.ts';
 
-/** A session leaves a partition out of a response only if its tags are the same object as before. */
+/** Caches the tags of each topic. A fetch session leaves an idle partition out only if its tags are the same object as before. */
 export class LayoutTags {
   readonly #known = new WeakMap<RuledTopic, RuledTopic & { tags: UnknownTag[] }>();
 

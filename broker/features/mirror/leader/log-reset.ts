@@ -34,6 +34,7 @@ export interface CommittedReset {
 export function ownReset(leader: RuledLeader): LogReset | undefined {
   const reset = leader.stored.log.producers.reset;
   const firstLeaderEpoch = leader.topicImage.mirror?.partitions[leader.partition]?.firstLeaderEpoch ?? 0;
+  // A marker that was written below `firstLeaderEpoch` is from before this mirror, or was copied from the source.
   return reset !== undefined && reset.writerEpoch >= firstLeaderEpoch ? reset : undefined;
 }
 

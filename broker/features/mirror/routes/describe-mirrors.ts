@@ -23,7 +23,10 @@ export const describeMirrorsRoute = (mirrorRequests: MirrorRequestsLoader): AnyR
     failure: (_, code) => describeMirrorsResponse({ errorCode: code }),
   });
 
-/** Without a mirror, the broker answers by itself. So no node loads the code of mirrors, and the active controller need not know this API. */
+/**
+ * Wraps `command`, the route that passes the request to the active controller. Without a mirror, the broker answers by itself. So no node
+ * loads the code of mirrors, and the active controller need not know this API.
+ */
 export const unlessNoMirror = (
   command: AnyRoute,
   { metadata }: Pick<AdminDependencies, 'metadata'>,

@@ -10,7 +10,7 @@ import type { Guard } from '../../../server/access/guard.ts';
 import type { Guards } from '../../../server/access/guard-catalog.ts';
 
 /**
- * These need the right also beside an empty `acls.include`, because the Kubernetes operator may turn the copy of ACLs on again. It restores
+ * These settings need Alter on the cluster even with an empty `acls.include`: the operator may turn the copy of ACLs on again. It restores
  * an `acls.include` of its spec, and removes the settings that `caudal.operator.memory` names.
  */
 const lastingSettings = [mirrorMemoryConfig, 'acls.exclude'];
@@ -24,6 +24,7 @@ function mayChangeAcls({ action, configs, deletesRevokedAcls }: AlterMirrorReque
   if (configs.some(({ name, value }) => lastingSettings.includes(name) && Boolean(value))) return true;
   // An empty `acls.include` copies no ACLs.
   if (configs.some(({ name, value }) => name === 'acls.include' && value === '')) return false;
+  // Only the settings `topic.*`, `topics.*`, `groups.*` and `caudal.*` need no such right. `caudal.source.*` does need it.
   return (
     action === 'create' || configs.some(({ name }) => !/^(caudal(?!\.source\.)|topics?|groups)\./.test(name))
   );

@@ -135,7 +135,10 @@ export class MirrorGate implements ChainedGate {
     return pending.answer;
   }
 
-  /** A replaced leader has an old phase and old producers. Its clients would stay here after another error, or drop their sequence. */
+  /**
+   * Returns NOT_LEADER_OR_FOLLOWER instead of an error that depends on this leader's state, if another broker may lead by now. The phase
+   * and the producers may be outdated here. After the original error, a client would stay here, or drop its sequence.
+   */
   #unlessReplaced(code: ErrorCode): ErrorCode {
     const isOutdated = this.#dependencies.membership.mayBeReplaced && stateDependentCodes.has(code);
     return isOutdated ? errorCode.NOT_LEADER_OR_FOLLOWER : code;

@@ -38,6 +38,7 @@ export function describeRegistryRoute({
   const urlFor = (askedOn: string): string => {
     // The certificate has the names of its own listener.
     const name = usesTls(protocol) ? secured : askedOn;
+    // If the registry is bound to all addresses, or to that of the listener, clients reach it at the advertised host of that listener.
     const isBeside =
       isWildcard(registry.host) || listeners.some((one) => one.name === name && one.host === registry.host);
     const host = isBeside ? (advertisedHostOf(name) ?? 'localhost') : registry.host;

@@ -15,7 +15,10 @@ export interface RegistryQuery {
   readonly aliases?: boolean;
   readonly recursive?: boolean;
   readonly deletedAsNegative?: boolean;
-  /** No parameter, but set for each client of the HTTP API except Caudal's own: other contexts are searched for what the default one lacks. */
+  /**
+   * If true, other contexts are searched for a version that the default context lacks. No client sends this flag: `routes.ts` sets it for
+   * all clients except Caudal's own.
+   */
   readonly searchesContexts?: boolean;
   /** Set for the same clients: a lookup also finds a version by the text that Java prints for it. */
   readonly findsJavaTexts?: boolean;
@@ -79,7 +82,7 @@ interface Operands {
   getVersionText: OnVersion;
   listReferrers: OnVersion;
   deleteVersion: OnVersion;
-  /** Without a version, the level decides which versions are compared. */
+  /** Without a version, the compatibility level decides which versions are compared. */
   checkCompatibility: OnSubject & WithBody & { readonly version?: string };
   getConfig: OnScope;
   setConfig: OnScope & WithBody;
@@ -135,7 +138,7 @@ const writes: ReadonlySet<RegistryOperation> = new Set([
 /** Only the leader can decide on a write. */
 export const isRegistryWrite = (request: RegistryRequest): boolean => writes.has(request.operation);
 
-/** A response with one of the codes of `registryErrorCode`. */
+/** A response with one of the codes of `registryErrorCode`. Its first three digits are the HTTP status: 40401 gives 404. */
 export function registryError(code: number, message: string): RegistryResponse {
   return { status: code < 1000 ? code : Math.floor(code / 100), body: { error_code: code, message } };
 }

@@ -42,7 +42,9 @@ export interface VersionDeletion {
 export interface IdSkip {
   readonly kind: 'skipIds';
   readonly count: number;
+  /** The cluster id and the sum of all jumps. The log stores it, so that this jump is made only once (`../id-jumps.ts`). */
   readonly mark: string;
+  /** The highest reserved id of each context (`../id-reservations.ts`). */
   readonly reserved?: ReadonlyMap<string, number>;
 }
 

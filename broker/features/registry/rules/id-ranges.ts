@@ -4,6 +4,8 @@
 // history that it cannot ask: its source, or the cluster that it was before the restore. That history may have given any number of ids
 // since. So from `firstRangeId` on, the last four digits of an id are its *range*, and each cluster gives only the ids of its own range.
 // The ranges are interleaved: range 7 has the ids 100,000,007, 100,010,007, and so on.
+//
+// The 10,000 ranges form 500 *slots* of 20. The cluster id selects a slot, and each restore moves on to the next range in that slot.
 
 import { murmur2 } from '../../../../common/base/hash/murmur2.ts';
 
@@ -21,7 +23,7 @@ export interface RegistryOrigin {
 
 export interface IdRange {
   readonly number: number;
-  /** Only the first history of a registry gives the ids below `firstRangeId`. */
+  /** True if the cluster was never restored and `_schemas` was never mirrored. Only then does it give ids below `firstRangeId`. */
   readonly isFirst: boolean;
 }
 

@@ -11,7 +11,7 @@ export interface RegistryRecord {
   readonly value: string | null;
 }
 
-/** A record that changes nothing. */
+/** A record that changes nothing. Its commit proves that a broker still leads (`../committed-end.ts`). */
 export const probeRecord: RegistryRecord = {
   key: '{"keytype":"NOOP","subject":null,"magic":0}',
   value: null,

@@ -34,6 +34,7 @@ interface ContextState {
   /** The traits of schemas without references, metadata and rules. */
   readonly plainTraits: Partial<Record<SchemaTraits['type'], SchemaTraits>>;
   highestId: number;
+  /** True if the log has a CONTEXT record for it. The context then exists even without schemas. */
   hasRecord: boolean;
 }
 
@@ -83,7 +84,7 @@ export class RegistryState {
     return this.#revision;
   }
 
-  /** The mark of the last `skipIds`. */
+  /** Tells for which losses of records the registry has already skipped ids (`../id-jumps.ts`). */
   get skipMark(): string | undefined {
     return this.#skipMark;
   }
@@ -206,7 +207,7 @@ export class RegistryState {
     return (this.#contexts.get(context)?.schemas.size ?? 0) > 0;
   }
 
-  /** The records that remove a key in all its spellings. */
+  /** The records that remove a key, also where another registry has written its JSON differently (`state/key-spellings.ts`). */
   tombstones(key: string): RegistryRecord[] {
     return this.#spellings.tombstones(key);
   }

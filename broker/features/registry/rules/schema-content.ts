@@ -1,4 +1,7 @@
 // The content that an id stands for, and its GUID. Other metadata or other rules make another schema, because clients get both by the id.
+//
+// The metadata and the rules together are the *contract* (`contracts.ts`). An id belongs to one context, but a GUID is a hash of the
+// content.
 
 import type {
   RuleSetJson,

@@ -1,4 +1,6 @@
 // A schema that a client has sent for a subject: finds the version that equals it, and compares it with other versions.
+//
+// Its *contract* is its metadata and its rules. Its *forms* are its canonical and its normalized text (`schema-texts.ts`).
 
 import type { SchemaForms, WholeSchema } from '../../../../common/port/schema-checks.ts';
 import { checkedProposal, type SchemaProposal } from '../rules/bodies.ts';
@@ -163,6 +165,7 @@ export class ProposedSchema {
     const findsJavaTexts = this.#call.query.findsJavaTexts === true || proposal.type === 'JSON';
     if (version !== undefined || !options.anyContract || !findsJavaTexts) return version;
     const reprinted = await texts.schemasEqualInJava(state, subject, this.#whole, this.isNormalizing);
+    // An Avro text without references may include the types that a stored version has as references.
     const isInlined = proposal.type === 'AVRO' && proposal.references.length === 0;
     return best(isInlined ? reprinted : reprinted.filter(hasReferences));
   }
@@ -186,6 +189,8 @@ export class ProposedSchema {
   async problems(versions: readonly StoredVersion[]): Promise<string[]> {
     const forms = await this.forms();
     const { validateNewSchemas } = this.config;
+    // With `validateNewSchemas`, true refuses minor defects too, and false refuses none. If it is not set, a defect is refused only in a
+    // text that is not stored yet.
     const defect = forms.defect ?? (validateNewSchemas === true ? forms.minorDefect : undefined);
     const isChecked = defect !== undefined && (validateNewSchemas ?? !(await this.#hasStoredText()));
     if (isChecked) throw new RegistryRefusal('invalidSchema', `Invalid schema: ${defect}`);

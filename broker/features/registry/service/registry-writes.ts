@@ -75,6 +75,7 @@ async function subjectsWithModes({ state, access, timers }: ServiceCall, scope: 
   throw access.refusal('AlterConfigs on the topic of each subject of this context that has its own mode');
 }
 
+/** `propagateSchemaTags` asks to copy the tags of the latest version, which this registry cannot do. So the schema must have them all. */
 async function checkTagsOfLatest(
   { timers }: ServiceCall,
   proposed: ProposedSchema,
@@ -117,6 +118,7 @@ export class RegistryWrites {
     return outcome;
   }
 
+  /** Repeats the command while its outcome is `partial`, because a large deletion needs several batches. */
   async #change(change: Exclude<RegistryChange, NewVersion>): Promise<RegistryResponse> {
     let first: RegistryResponse | undefined;
     for (;;) {
@@ -160,7 +162,7 @@ export class RegistryWrites {
     const proposed = new ProposedSchema(call, subject, proposal);
     const { config } = proposed;
     const isImporting = modeInScope(state, subject) === 'IMPORT';
-    // Some clients send 0 for no id.
+    // Only an import has an id. Outside of the mode IMPORT, some clients send 0 for no id.
     const id = proposal.id === 0 && !isImporting ? undefined : proposal.id;
     const checked = checkedStateOf(state, subject, id === undefined ? proposed.completed : proposal);
     const compared =

@@ -1,5 +1,8 @@
 // Sends schemas to the checks, and remembers their forms. A stored text may come from another registry, which prints schemas in its
 // own way. So a lookup that finds no equal text compares forms. The versions of a subject are parsed for that once, at its first lookup.
+//
+// The *checks* parse, print and compare schemas in a worker thread. A schema has two *forms*. The canonical text is equal for all ways to
+// write the schema. The normalized text also hides differences of order that have no meaning.
 
 import type { Logger } from '../../../../common/port/logger.ts';
 import type {
@@ -28,6 +31,7 @@ interface StoredForms {
   readonly resolvedNormalizedDigest: string | undefined;
 }
 
+/** The schemas of one subject, by the digests of their forms. It is built again when `rewrites` of the subject has changed. */
 interface FormIndex {
   readonly rewrites: number;
   readonly schemas: FewByKey<string, StoredSchema>;
@@ -43,6 +47,7 @@ const recentEntryCharacters = 200;
 /** A subject with fewer versions is searched without a lasting index. */
 const indexedVersionsMin = 16;
 
+/** Adds the texts of all direct and indirect references, so that the checks need no state. */
 export function wholeSchemaOf(state: RegistryState, context: string, content: SchemaContent): WholeSchema {
   const references = resolveReferences(state, context, content);
   return {

@@ -51,6 +51,7 @@ export async function versionOfPath(
   const version = checkedVersion(path.version);
   const name = qualified(path.subject, call.context);
   const withDeleted = query.deleted === true;
+  // Without a right on this subject, a consumer may still read a version to which one of its own schemas refers.
   if (version !== latestVersion && !access.may('Describe', name)) {
     const referenced = findVersion(state.subject(name), version, withDeleted);
     if (referenced !== undefined && (await mayReadOneOf(call, [referenced]))) return referenced;

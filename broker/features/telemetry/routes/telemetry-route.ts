@@ -7,6 +7,7 @@ import type { RequestContext } from '../../../server/request-context.ts';
 
 export interface TelemetryRouteDependencies {
   readonly telemetry: OnDemand<ClientTelemetry>;
+  /** True if ApiVersions lists the two APIs for this client software. They are served in either case. */
   readonly isListed: (softwareName: string, softwareVersion: string) => boolean;
 }
 

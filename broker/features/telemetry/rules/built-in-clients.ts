@@ -1,6 +1,6 @@
 // Tells which client software gets the built-in subscription.
 //
-// Nobody asks for that subscription, so it must not wake a fault of a client. Earlier versions have such faults:
+// That subscription is on by default, so it must not trigger a bug in a client. Earlier versions have such bugs:
 //
 // - librdkafka from 2.5.0 to 2.10.0 reads past the end of the requested names. If no metric matches then, it loses its connection at
 //   each push, and 2.5.0 aborts the process.

@@ -2,7 +2,7 @@
 //
 // - The key has the principal. So a user who knows the id of another's instance can neither end it nor replace its report.
 // - A connection has only a few instances. So a client that invents ids evicts its own entries, and not those of others.
-// - As in Kafka, the pace of an instance begins anew on another connection, and when the subscriptions change. Its report stays.
+// - As in Kafka, the throttling of an instance is reset on another connection, and when the subscriptions change. Its report stays.
 
 import type { MonotonicMs, WallMs } from '../../../../common/base/brand.ts';
 import { boundedText } from '../../../../common/base/text/bounded-text.ts';
@@ -29,7 +29,7 @@ export interface InstanceCaller extends InstanceIdentity {
 interface InstanceEntry {
   readonly instance: TelemetryInstance;
   readonly connectionId: number;
-  /** Only the number: the entry of an idle client must not keep old patterns in memory. */
+  /** Identifies the `SubscriptionSet` that the instance was matched with. A reference to that set would keep old patterns in memory. */
   readonly generation: number;
   readonly usedAt: MonotonicMs;
 }

@@ -14,10 +14,10 @@ import {
 } from './subscription.ts';
 import { summarizedMetrics } from './summary.ts';
 
-/** Steps for the patterns of one subscription and one client. `.*a.*` needs about 7 for each character. */
+/** Limits the work to match one client with one subscription. Beyond it, they do not match. `.*a.*` needs about 7 steps per character. */
 const matchStepsMax = 10_000;
 const allMetrics = '*';
-/** The default interval of the built-in subscription. */
+/** The default interval of the built-in subscription. It gives the subscription id 0, which librdkafka does not log. */
 const quietIntervalMs = 30_000;
 const combinationsMax = 1_000;
 
@@ -26,6 +26,7 @@ export type ClientTraits = Readonly<Record<ClientSelector, string>>;
 export interface RequestedMetrics {
   /** Depends only on the other fields, so all brokers compute the same id, and a client can move between them. */
   readonly subscriptionId: number;
+  /** The client pushes the metrics whose names begin with one of these. `*` stands for all metrics. */
   readonly prefixes: readonly string[];
   readonly intervalMs: number;
   /** True if only the built-in subscription matches. */

@@ -20,11 +20,12 @@ export class TelemetryInstance {
   readonly identity: InstanceIdentity;
   readonly requested: RequestedMetrics;
   readonly firstSeenAt: WallMs;
+  /** The summary of the last decoded push (`summary.ts`). */
   report: InstanceReport | undefined;
   #askedAt = -Infinity;
   #pushedAt = -Infinity;
   #mayPushEarly = false;
-  /** The last push has shown that the client has an outdated subscription. */
+  /** The last push had an outdated subscription id or an unknown codec, so the client may ask for its subscription at once. */
   #mayAskEarly = false;
   #hasTerminated = false;
 
@@ -56,6 +57,7 @@ export class TelemetryInstance {
     this.#pushedAt = now;
     this.#mayPushEarly = false;
     const isKnown = subscriptionId === this.requested.subscriptionId;
+    // Kafka's codecs go from 0 (none) to 4 (zstd).
     this.#mayAskEarly = !isKnown || compressionType < 0 || compressionType > 4;
     if (!this.#mayAskEarly) return undefined;
     return isKnown ? 'UNSUPPORTED_COMPRESSION_TYPE' : 'UNKNOWN_SUBSCRIPTION_ID';

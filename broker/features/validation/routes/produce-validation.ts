@@ -133,7 +133,7 @@ export class ProduceValidation {
     return uncheckedVerdict(fieldRulesOf(name, config), reason);
   }
 
-  /** The append checks the version that zstd needs. */
+  /** Returns the refusal that any topic would give this batch. It allows zstd, because the append checks the request's version for that. */
   #damageOf(topic: HostedTopic, data: ProduceRequestPartitionData): BatchRefusal | undefined {
     return this.#options.appendPath.validate({ topic, records: recordsOf(data), zstdAllowed: true });
   }

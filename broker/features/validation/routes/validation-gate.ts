@@ -36,6 +36,7 @@ export class ValidationGate implements ChainedGate {
     for (const data of topicData) {
       const topic = this.#validatedTopic(data, context);
       if (topic === undefined) continue;
+      // This call already validates the batches that need no wait, and keeps their verdicts for `intercept`.
       if (this.#validation.loaded?.judgeAtOnce(topic, data.partitionData) !== true) return true;
     }
     return false;

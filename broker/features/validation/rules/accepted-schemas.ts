@@ -1,5 +1,8 @@
 // The schemas that one field of one topic accepts. Only accepted schemas are cached, and every change of the registry empties the cache.
 // So a new schema is accepted at once, and a schema that is deleted permanently is refused at once.
+//
+// A *field* is the key or the value. If its subject is named after the record type, the schema must be parsed first. The verdict
+// `needs-types` asks the caller for that.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { ValidationCause } from '../../../../common/admin-api/validation-report.ts';

@@ -55,13 +55,14 @@ interface ScannedField {
 export class BatchScan {
   readonly #record = new RecordCursor();
   readonly #fields: readonly ScannedField[];
+  /** The last accepted id of each field. Further records with these ids take the fast path (`usual-records.ts`). */
   readonly #usualIds: UsualIds = { key: anyId, value: anyId };
   #index = -1;
   /** The position in `#fields` at which the current record goes on. */
   #nextField: number;
   readonly faults: SchemaFault[] = [];
   readonly #pass: ScanPass;
-  /** Until then, a schema that is not accepted pauses the scan, and is no fault. */
+  /** True after the catch-up with the registry. Before it, a schema that is not accepted pauses the scan, and is no fault. */
   #hasCaughtUp: boolean;
 
   /** `payload` is the decompressed payload of `batch`. */
@@ -122,6 +123,7 @@ export class BatchScan {
         if (this.#index >= 0) left -= this.#skipUsualRecords(left);
         this.#index++;
         if (!record.next()) return complete;
+        // A record without headers ends with one zero byte after its value.
         if (record.valueEnd + 1 !== record.end || record.bytes[record.valueEnd] !== 0) record.checkHeaders();
         this.#nextField = 0;
       }
@@ -158,6 +160,7 @@ export class BatchScan {
     const { rules } = accepted;
     const start = rules.field === 'key' ? record.keyStart : record.valueStart;
     const end = rules.field === 'key' ? record.keyEnd : record.valueEnd;
+    // A null key or value needs no schema.
     if (start < 0 || field.faultCount >= faultsMax) return undefined;
     if (!mark.read(record, start, end)) {
       const header = headerNameOf(rules.field);

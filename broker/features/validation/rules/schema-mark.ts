@@ -1,5 +1,8 @@
 // Finds the schema id of a key or a value in Confluent's wire format, which `common/schemas/wire-format.ts` describes. It follows the same
 // rules as the reader there, but works in place: it allocates nothing for a record.
+//
+// The *mark* is the byte 0 and an id of four bytes, at the start of the field or in a header. A header may instead have the byte 1 and a
+// GUID.
 
 import { int32At } from '../../../../common/base/big-endian.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
@@ -39,6 +42,7 @@ export class SchemaMarkCursor {
     this.bytes = bytes;
     this.restStart = start;
     this.restEnd = end;
+    // The byte after the value begins the count of headers.
     this.isInHeader = bytes[record.valueEnd] !== 0 && this.#findHeader(record);
     const at = this.restStart;
     const hasGuid = this.isInHeader && bytes[at] === 1;
@@ -96,7 +100,7 @@ export class SchemaMarkCursor {
     return hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
   }
 
-  /** The message indexes of Protobuf after the id. Undefined if the bytes are none. */
+  /** The message indexes after the id: the path to the record's type in a Protobuf file. Undefined if they are malformed. */
   indexes(): number[] | undefined {
     const reader = this.#reader;
     reader.reset(this.bytes, this.restStart, this.restEnd);

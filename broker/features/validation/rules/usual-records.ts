@@ -25,6 +25,7 @@ function afterVarint(bytes: Uint8Array, at: number): number {
 /** Returns the end of a key or a value that is null or has the id. Its length may have one or two bytes. */
 function afterField(bytes: Uint8Array, at: number, id: number): number {
   const first = bytes[at]!;
+  // The zigzag varint 1 is the length -1, which means null.
   if (first === 1) return at + 1;
   const zigzag = first < 128 ? first : (first & 127) | (bytes[at + 1]! << 7);
   if (zigzag >= 1 << 14 || (zigzag & 1) !== 0) return unusual;
@@ -38,6 +39,7 @@ function afterField(bytes: Uint8Array, at: number, id: number): number {
 
 /** Returns the end of the record at `at`, or -1 if it is not a usual one. `bytes` ends with the last record of the batch. */
 export function afterUsualRecord(bytes: Uint8Array, at: number, ids: UsualIds): number {
+  // A record begins with its length, like a field.
   const end = afterField(bytes, at, anyId);
   if (end === unusual || end > bytes.length) return unusual;
   const afterAttributes = (bytes[at]! < 128 ? at + 1 : at + 2) + 1;

@@ -2,6 +2,8 @@
 //
 // For example, a partition is in epoch 7 here. The other cluster was restored from a point of epoch 3, so it began at 100,003. The epochs
 // from 50,007 to 200,006 count as foreign, and their records become invalid. This cluster then goes on in epoch 200,007.
+//
+// A *jump* is the 100,000 leader epochs that each restore skips. A *note* is an invalidation in the bucket.
 
 import { removalsIn } from '../../../../core/metadata/feature-records/removals.ts';
 import {
@@ -19,7 +21,10 @@ import type {
 } from '../../../bucket/rules/invalidation.ts';
 import { type ListedPoint, ownerOfPoint, pointId } from '../../../bucket/rules/point-key.ts';
 
-/** The leader epochs of disks that are older than their own points may collide with those of newer objects. */
+/**
+ * True if the bucket has a point of this owner that its metadata does not know, as after a start from old snapshots of the disks. The
+ * leader epochs of such disks may collide with those of newer objects.
+ */
 export function hasOlderDisks(image: MetadataImage, points: readonly ListedPoint[]): boolean {
   const { owner, begun } = restoreStateOf(image);
   const id = pointId(owner, begun);

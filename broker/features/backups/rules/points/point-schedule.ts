@@ -20,6 +20,7 @@ type PointAttempt =
   | EndedAttempt
   | { readonly kind: 'running'; readonly beganMs: number; readonly previous: EndedAttempt };
 
+/** `number` and `timeMs` are those of the newest written point. `asked` is the number of the point that somebody waits for. */
 export interface ScheduleFacts extends Pick<RestoreState, 'asked' | 'number' | 'timeMs'> {
   readonly intervalMs: number;
   readonly wallMs: number;

@@ -11,7 +11,7 @@ type CopyDuty =
   /** For example, the topic is paused, the partition has failed, or its copy has ended. */
   | 'none';
 
-/** True in the phases in which the leaders of the topic copy records. */
+/** True in the phases in which the leaders of the topic copy records. In `holding`, a promotion copies the last ones. */
 export function isCopying(topic: TopicImage): boolean {
   const phase = topic.mirror?.phase;
   return (phase === 'copying' || phase === 'holding') && !isDeleted(topic);

@@ -19,6 +19,7 @@ export interface EmptyAnswer {
   readonly hadRoom: boolean;
 }
 
+/** `examine`: the caller looks once more for the evidence. `skip`: the empty end is proven, so the copy may move to the high watermark. */
 type EmptyEndStep =
   | { readonly kind: 'wait' | 'skip' }
   | { readonly kind: 'examine'; readonly emptyEnd: EmptyEnd };
@@ -77,7 +78,7 @@ export class EmptyAnswers {
     this.#runBeganAt = undefined;
   }
 
-  /** Returns a problem if the run is long enough for a report. */
+  /** Returns a problem if the run is long enough for a report. `hasStrictOrder` (`caudal.ordering=strict`) only selects its hint. */
   onEmpty(
     { fetchOffset, partition, answeredAt, hadRoom }: EmptyAnswer,
     hasStrictOrder: boolean,

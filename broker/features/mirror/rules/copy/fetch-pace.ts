@@ -33,6 +33,7 @@ export class FetchPace {
   /** The number of responses in a row that came early and without records. */
   #earlyResponses = 0;
 
+  /** `responseBytesShare` is this fetch's part of the bytes that all running fetches may receive together. */
   maxBytes(load: { readonly areFollowersBehind: boolean; readonly responseBytesShare: number }): number {
     if (load.areFollowersBehind) return responseBytesMin;
     return Math.max(responseBytesMin, Math.min(this.#responseBytes, load.responseBytesShare));

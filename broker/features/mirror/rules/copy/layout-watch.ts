@@ -38,7 +38,7 @@ export class LayoutWatch {
   readonly #hasBegun: () => boolean;
   #awaited: { readonly mark: LayoutMark; readonly since: number } | undefined;
   #pausedUntil = 0;
-  /** No unknown fold has caused a start of the source partition up to this one. */
+  /** The highest start of the source partition that was checked for a fold. Only a higher start needs another question. */
   #explainedStart = 0;
 
   /** `hasBegun` is true once the copy has reached the source's start. */
@@ -95,6 +95,7 @@ export class LayoutWatch {
     const isAwaited = mark !== undefined && !this.#isKnown(mark);
     this.#awaited = isAwaited ? { mark, since: this.#awaited?.since ?? now } : undefined;
     const fold = this.#topic.image.mirror?.fold;
+    // The second rule of the header. `copies` means that the fold merges keys, as it does in a compacted topic.
     const holdsKeys = fold?.copies === true && closes(fold, this.#leader.partition) && this.#hasBegun();
     if (isAwaited || this.hasEnded || (holdsKeys && this.#movesStart(answer))) {
       this.#pausedUntil = now + pauseMs;

@@ -63,6 +63,7 @@ export class MirrorPosition {
     return this.#step === 'check-last' && bothHaveLast ? logEnd - 1 : Math.max(logEnd, this.#sourceStart);
   }
 
+  /** The copy has a new connection, or the source partition has a new leader epoch. */
   onNewLink(): void {
     this.#sourceStart = 0;
     this.#step = 'check-last';

@@ -20,6 +20,7 @@ export class CompactionLag {
     this.#progress = progress;
   }
 
+  /** Takes the times that a new leader finds: the start of the copy from the metadata, and the timestamp of the last batch in its log. */
   onLoaded(copyBeganAt: number, lastBatchWrittenAt: number): void {
     this.#firstReadAt = Math.max(this.#firstReadAt, copyBeganAt);
     this.#uncopiedSince = lastBatchWrittenAt;

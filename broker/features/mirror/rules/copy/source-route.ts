@@ -1,4 +1,7 @@
 // Decides from the metadata of the source cluster which of its brokers a mirrored partition is fetched from.
+//
+// A *place* is a source partition with its leader and leader epoch. The route `stay` keeps the present fetcher. `suspect` reports a failure
+// that later attempts must confirm (`copy-problems.ts`).
 
 import type { Uuid } from '../../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../../common/base/uuid.ts';
@@ -39,7 +42,7 @@ function placesIn({ topics }: MetadataResponse): Map<string, Map<number, SourceP
   );
 }
 
-/** True if a partition that has a fetcher needs another link. Metadata with a lower epoch is from a broker that is behind. */
+/** True if a partition that has a fetcher must be attached again. Metadata with a lower epoch is from a broker that is behind. */
 const hasMoved = (used: SourcePlace, place: SourcePlace): boolean =>
   place.topicId !== used.topicId ||
   place.leaderEpoch > used.leaderEpoch ||

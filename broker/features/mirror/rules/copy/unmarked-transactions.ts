@@ -67,7 +67,10 @@ export class UnmarkedTransactions {
     this.#inherited = new Map(this.#open().map((open) => [open.producerId, open]));
   }
 
-  /** Returns the size of the batches that can be appended without a question. */
+  /**
+   * Returns the size of the first batches that can be appended at once. It stops at a batch whose producer may have lost a marker. The
+   * caller then asks the source for the outcomes, and calls `onOutcomes`.
+   */
   clearBytes(batches: Uint8Array, { startOffset, lastStableOffset }: StableOffsets): number {
     for (let at = 0; this.#inherited.size > 0 && at < batches.length; at += batchBytes(batches, at)) {
       const open = this.#inherited.get(Number(batchProducerId(batches, at)));

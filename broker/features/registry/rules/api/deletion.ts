@@ -24,7 +24,10 @@ import { findVersion, selectSubject, selectVersion } from './selection.ts';
 /** Limits the keys of one batch of tombstones. A character has at most three bytes. */
 export const batchCharactersMax = 200_000;
 
-/** The message names no referrer, because the caller may have no right to know it. */
+/**
+ * Refuses if a live version refers to `target`, unless that version is in the subject `deletedWith`, which is deleted too. The message
+ * names no referrer, because the caller may have no right to know it.
+ */
 function checkUnreferenced(state: RegistryState, target: StoredVersion, deletedWith?: StoredSubject): void {
   for (const referrer of state.referrers(target)) {
     if (!isLive(referrer) || referrer.subject === deletedWith) continue;

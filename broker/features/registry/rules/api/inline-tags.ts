@@ -26,10 +26,10 @@ export function checkNoTagChanges(body: unknown): void {
 export const propagatesTags = (body: unknown): boolean =>
   isJsonFields(body) && [true, 'true'].some((yes) => yes === body['propagateSchemaTags']);
 
-/** Each tag with its place. The other steps give an empty text, so that the reader can pause. */
+/** Yields `PLACE TAG` for each tag. It yields empty strings in between, so that the caller can pause in a large schema. */
 type TagSteps = Iterable<string>;
 
-/** Returns the number of a place in a schema. Whole paths could have the square of the size of the text. */
+/** Numbers a *place*: a path in a schema, such as that of a field. Paths as strings could need memory quadratic in the size of the text. */
 type PlaceOf = (parent: number, name: string) => number;
 
 /** An item of an array is known by its name if it has one, so the fields of Avro may change their order. */

@@ -60,6 +60,7 @@ function withoutVersion(metadata: SchemaMetadataJson | undefined): SchemaMetadat
   return mergedMetadata({ ...metadata, properties });
 }
 
+/** Compares the metadata and the rules. The property `confluent:version` and spelled-out defaults of rules make no difference. */
 export const hasSameContract = (one: SchemaContent, other: SchemaContent): boolean =>
   isSameJson(withoutVersion(one.metadata), withoutVersion(other.metadata)) &&
   isSameJson(meaningOfRules(one.ruleSet), meaningOfRules(other.ruleSet));
@@ -93,6 +94,7 @@ export function directionsOf(level: CompatibilityLevel): readonly ('backward' | 
   return level.startsWith('BACKWARD') ? ['backward'] : ['forward'];
 }
 
+/** `compatibilityGroup` names a property of the metadata. Only versions with the same value of that property must be compatible. */
 export function isInSameGroup(config: ConfigInScope, one: SchemaContent, other: SchemaContent): boolean {
   const { compatibilityGroup: group } = config;
   return group === undefined || propertyOf(one.metadata, group) === propertyOf(other.metadata, group);

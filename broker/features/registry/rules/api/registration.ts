@@ -3,6 +3,8 @@
 // - An id never gets other content. A new id is higher than all ids that its context ever had.
 // - A version is stored only if the versions, the config and the references are still those that its checks have read.
 // - A number of a version is not used again while that version is stored, even if it is soft-deleted.
+//
+// A change with an `id` is an *import*: it brings its id from another registry, and is not checked for compatibility.
 
 import type { WallMs } from '../../../../../common/base/brand.ts';
 import { accepted, type CheckedState, type NewVersion, type RegistryDecision } from '../changes.ts';
@@ -32,6 +34,7 @@ const outdated: RegistryDecision = { records: [], response: { kind: 'outdated' }
 const notPermitted = (message: string): RegistryRefusal =>
   new RegistryRefusal('operationNotPermitted', message);
 
+/** The service calls this before its checks, and `register` calls it again. If the results differ, the checks are outdated. */
 export function checkedStateOf(state: RegistryState, subject: string, content: SchemaContent): CheckedState {
   return {
     config: JSON.stringify(configInScope(state, subject)),
@@ -130,7 +133,7 @@ export function register(
   const context = contextOf(name);
   checkSubjectName(name);
   checkModeAccepts(state, name, change.id);
-  // Confluent can have stored a name twice.
+  // An import may have two references with one name, because Confluent's registry can have stored such a schema.
   if (change.id === undefined) checkReferenceNames(content);
   checkReferenceTargets(state, context, content, change.id !== undefined);
   if (!isSameJson(change.checked, checkedStateOf(state, name, content))) return outdated;

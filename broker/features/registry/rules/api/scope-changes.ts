@@ -1,4 +1,6 @@
 // Changes of configs and modes. A mode can always be changed, because nothing else could end READONLY.
+//
+// A *scope* is the subject or the context that has the setting. The empty scope is the default context (`../subject-names.ts`).
 
 import type { RegistryMode } from '../../../../../common/admin-api/schema-registry.ts';
 import type { ConfigUpdate } from '../bodies.ts';
@@ -82,6 +84,10 @@ export function setMode(
   return accepted([modeRecord(scope, mode)], { mode });
 }
 
+/**
+ * Also deletes the modes of `subjects`, for `recursive=true`. With such a list, even an empty one, the scope need not have a mode. The
+ * outcome is `partial` if the tombstones need another batch.
+ */
 export function deleteMode(
   state: RegistryState,
   scope: string,

@@ -68,7 +68,10 @@ export function namesakesOf(state: RegistryState, name: string): StoredSubject[]
     .flatMap((context) => state.subject(qualified(name, context)) ?? []);
 }
 
-/** A producer writes the id of the version that it gets for `name`. So a consumer that sends `name` must get the same schema for that id. */
+/**
+ * True if a version of another context may answer a request for the subject `name`. A producer writes the id of that version. So a consumer
+ * that sends `name` must get the same schema for that id.
+ */
 export const mayStandFor = (state: RegistryState, name: string, { schema }: StoredVersion): boolean =>
   findSchema(state, schema.id, name)?.context === schema.context;
 
@@ -77,5 +80,6 @@ function subjectHasId(state: RegistryState, subject: string, id: number): boolea
   return schema !== undefined && state.versionsIn(subject, schema).length > 0;
 }
 
+/** True if `scope` is a subject of the default context that lacks the id. `findSchema` then searches the other contexts first. */
 export const dependsOnOtherContexts = (state: RegistryState, id: number, scope: string): boolean =>
   scope !== '' && contextOf(scope) === defaultContext && !subjectHasId(state, scope, id);

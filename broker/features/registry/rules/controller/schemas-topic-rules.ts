@@ -81,7 +81,7 @@ export function schemasConfigError(
     : undefined;
 }
 
-/** A mirror's cut may remove schemas whose ids producers still use. */
+/** True if a mirror begins to truncate the log, in a failback or a recovery. That may remove schemas whose ids producers still use. */
 const cutsLog = ({ partitions }: TopicImage, after: TopicImage['mirror']): boolean =>
   (after?.partitions[0]?.cuts.at(-1)?.leaderEpoch ?? -1) > partitions[0]!.leaderEpoch;
 
@@ -94,6 +94,7 @@ function losesRecords(topic: TopicImage, { type, value }: MetadataRecord): boole
   const before = topic.partitions[0]!;
   const { leader, leaderRecoveryState } = partitionChanged(before, value);
   const wasComplete = before.isr.includes(leader) || before.eligibleLeaderReplicas.includes(leader);
+  // An unclean election: the new leader is in Kafka's state RECOVERING (1), and may lack committed records.
   return leader !== noLeader && leaderRecoveryState === 1 && !wasComplete;
 }
 
@@ -122,7 +123,10 @@ function schemaLossRecords(image: MetadataImage, records: readonly MetadataRecor
   return begins ? [schemaLossesRecord(0)] : [];
 }
 
-/** Each decision that ends or replaces a copy sees the topic as mirrored. So the source is stored before the registry can write. */
+/**
+ * Stores the id of the source cluster while the topic is mirrored. The range of new ids depends on it (`../id-ranges.ts`). Each decision
+ * that ends or replaces a copy sees the topic as mirrored, so the id is stored before the registry can write.
+ */
 function sourceRecords(image: MetadataImage): MetadataRecord[] {
   const state = image.topics.visibleByName.get(schemasTopicName)?.mirror;
   const source = state && mirrorNamed(image, state.mirror)?.notes.get(sourceClusterIdNote);

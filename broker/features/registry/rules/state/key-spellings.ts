@@ -1,5 +1,7 @@
 // Other registries spell the same key in other ways, and Redpanda gives each record its own spelling. Compaction treats each spelling
 // as another key. So the state does the same: the newest spelling without a tombstone counts, and a deletion needs a tombstone for each.
+//
+// A *spelling* is the exact JSON text of a key. For example, Redpanda adds the field `seq` with the offset of the record.
 
 import type { RegistryRecord } from '../records.ts';
 import type { StoredEntry } from './stored-entries.ts';

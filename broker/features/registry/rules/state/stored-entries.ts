@@ -32,6 +32,7 @@ export interface SubjectDeletion {
   readonly offset: number;
 }
 
+/** A decoded version, with the offset of its record and the length of the record's value. */
 export interface PlacedVersion extends Omit<VersionValue, 'guid'> {
   /** Confluent stores none. */
   readonly guid: string | undefined;
@@ -140,6 +141,7 @@ function versionEntry(subject: string, { key, value, offset, characters }: Recor
   if (value !== undefined && content !== undefined && isRegistryNumber(id)) {
     const { ts, deleted } = value;
     const { metadata, ruleSet } = content;
+    // Empty metadata or an empty rule set changes the GUID. The content drops both, and `unknownFields` keeps them for the next record.
     const emptyParts = metadata === undefined && ruleSet === undefined ? undefined : emptyPartsOf(content);
     const unknownFields = unknownFieldsOf(value, versionFields);
     placed = {
@@ -177,6 +179,7 @@ function deletionOf({ value, offset }: RecordParts): SubjectDeletion | undefined
   return { upToVersion: isRegistryNumber(version) && version > 0 ? version : registryLimits.number, offset };
 }
 
+/** Caudal stores its highest and skipped ids under NOOP keys, which other registries ignore (`../records.ts`). */
 function noopOf({ key, value }: RecordParts): DecodedRecord {
   const { highestIdOf: context, skippedIds } = key;
   if (context === undefined && skippedIds === undefined) return { kind: 'ignored' };

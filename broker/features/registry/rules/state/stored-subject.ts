@@ -79,6 +79,7 @@ export interface StoredVersion {
   readonly unknownFields: JsonFields | undefined;
 }
 
+/** True unless the version is soft-deleted: by its own record, or by a later deletion of its subject that covers its number. */
 export function isLive({ hasDeletedFlag, subject, version, offset }: StoredVersion): boolean {
   const { deletion } = subject;
   return (
