@@ -78,4 +78,6 @@ export interface Experiment {
   run(side: Side, size: Size): Promise<Reading>;
   /** Stops the processes that the experiment itself started. */
   finish?(): Promise<void>;
+  /** Called between a full warm-up and the counted pairs. */
+  afterWarmUp?(): Promise<void>;
 }

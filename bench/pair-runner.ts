@@ -140,6 +140,7 @@ async function runUncountedPairs(experiment: Experiment, options: PairOptions): 
   options.progress(
     `${experiment.name}: Kafka is warm after ${figures.map((one) => Number(one.toPrecision(3))).join('; ')} ${unit}`,
   );
+  await experiment.afterWarmUp?.();
   return figures.length;
 }
 

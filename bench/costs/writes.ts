@@ -1,12 +1,15 @@
 /** Row 122: the CPU time, the memory and the disk traffic of one broker that takes writes. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Experiment } from '../experiment.ts';
 import { batchOf16Kilobytes, produceExperiment } from '../produce-experiment.ts';
 
 const row = 122;
+/** Both products remove the files of a topic 60 s after its deletion. The warm-up leaves four times as many topics in Kafka. */
+const removalMs = 65_000;
 
-export const writeCosts: Experiment = produceExperiment({
+const writes = produceExperiment({
   name: 'the cost of writes',
-  how: '16 KB batches at full speed, depth 8, 4 connections, 16 partitions, acks=all, default settings. The CPU time leaves out the threads of the kernel, which write the pages of Kafka later. The memory is the RSS after the load, without the page cache; the broker has also served the earlier rows of its run',
+  how: '16 KB batches at full speed, depth 8, 4 connections, 16 partitions, acks=all, default settings. The counted runs begin a minute after the warm-up, when its files have been removed. The CPU time leaves out the threads of the kernel, which write the pages of Kafka later. The memory is the RSS after the load, without the page cache; the broker has also served the earlier rows of its run. Kafka has the fixed heap of its start script, 1 GB, and may work with less',
   regime: { theirs: 'page cache', ours: 'durable' },
   load: { ...batchOf16Kilobytes, depth: 8, connections: 4, partitions: 16, acks: -1 },
   measures: [
@@ -24,3 +27,5 @@ export const writeCosts: Experiment = produceExperiment({
     writeRate: payloadMBPerSecond,
   }),
 });
+
+export const writeCosts: Experiment = { ...writes, afterWarmUp: () => sleep(removalMs) };

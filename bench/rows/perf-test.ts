@@ -83,19 +83,22 @@ async function put(
   return figures;
 }
 
-/** Repeats both fast loads `runs` times. Without `runs`, it goes on until each rate has stopped rising. Returns the number of runs. */
+/**
+ * Repeats both fast loads `runs` times, and returns the number of runs. Without `runs`, it goes on until the CPU time of the brokers has
+ * stopped falling. The rates would be flat sooner, because the tool limits them.
+ */
 async function warmUp(cluster: BrokerCluster, share: number, runs: number | undefined): Promise<number> {
   const plain: number[] = [];
   const large: number[] = [];
   const isWarm = (): boolean =>
     runs === undefined
       ? plain.length >= warmUpRunsOfKafkaMin &&
-        [plain, large].every((rates) => hasStoppedImproving(rates, 'higher'))
+        [plain, large].every((costs) => hasStoppedImproving(costs, 'lower'))
       : plain.length === runs;
   while (!isWarm()) {
     if (plain.length === warmUpRunsMax) throw new Error(`Kafka still gets faster: ${plain.join(', ')}`);
-    plain.push((await put(cluster, 'default', share * warmUpShares.default)).recordsPerSecond);
-    large.push((await put(cluster, 'large', share * warmUpShares.large)).recordsPerSecond);
+    plain.push((await put(cluster, 'default', share * warmUpShares.default)).cpuSecondsPerGB);
+    large.push((await put(cluster, 'large', share * warmUpShares.large)).cpuSecondsPerGB);
   }
   return plain.length;
 }
@@ -132,7 +135,7 @@ export const perfTests: Experiment = {
     'a new cluster of three brokers, and no other one on the machine. Records of 1 KB with acks=all, to topics of 6 partitions with three' +
     ' replicas. Row 94 sends 500,000 with the default producer, row 95 sends 500,000 with batch.size=262144 and linger.ms=20, and row 96' +
     ' sends 40,000 at 2,000 a second with linger.ms=0. Each load starts a new JVM. Before that, both fast loads run in turn, with 100,000 and 200,000' +
-    ' records, until the rates of Kafka no longer rise. Caudal gets at least four of these runs. The rates have no target, because the tool itself takes more than half of the two cores',
+    ' records, until Kafka no longer gains. Caudal gets at least four of these runs. The rates have no target, because the tool itself takes more than half of the two cores',
   regime: 'page cache (Kafka), durable (Caudal)',
   usesSharedBrokers: false,
   warmUp: false,
