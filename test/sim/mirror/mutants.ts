@@ -153,9 +153,9 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the offset of a lagging group is not limited to the local end',
-    file: 'broker/features/mirror/rules/groups/offset-copy.ts',
-    find: 'Math.min(Number(source.offset), one.endOffset)',
-    replace: 'Number(source.offset)',
+    file: 'broker/features/mirror/rules/groups/offset-plan.ts',
+    find: 'endOffset: local.endOffset',
+    replace: 'endOffset: Infinity',
     expects: /25 !== 10/,
     words: ['groups/copied-offsets', 'offsets of selected groups'],
   },

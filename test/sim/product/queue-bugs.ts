@@ -59,7 +59,7 @@ const bugs: readonly PlantedBug[] = [
     file: stateMachine,
     find: 'const record =',
     replace:
-      'if (adapted === undefined) return { records: [this.#recordOf(entry, {}, now)], response: { ...success, stateEpoch, startOffset, stateBatches } }; const record =',
+      'if (adapted.kind === "unchanged") return { records: [this.#recordOf(entry, {}, now)], response: { ...success, stateEpoch, startOffset, stateBatches } }; const record =',
     expects: /has not fenced the earlier ones/,
     seed: 3,
   },
