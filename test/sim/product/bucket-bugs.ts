@@ -29,7 +29,7 @@ export const bucketBugs: readonly PlantedBug[] = [
       'const { fetchOffset } = position; if (manager.uploaded === undefined) return { kind: "ask-again" };',
     expects: /during an outage, all brokers serve with all replicas in sync/,
     words,
-    seed: 4,
+    seed: 6,
   },
   {
     name: 'a reader skips the records of a missing or damaged object',
@@ -64,7 +64,7 @@ export const bucketBugs: readonly PlantedBug[] = [
     replace: '',
     expects: /has passed offset \d+, which is within retention/,
     words,
-    seed: 3,
+    seed: 9,
   },
   {
     name: 'an upload is not read back from a server that ignores checksums',

@@ -74,5 +74,6 @@ export const mirrorBugs: readonly PlantedBug[] = [
     replace: '',
     expects: /no record|has forgotten its reset marker|an election loses offset/,
     words: ['mirror', 'compacted', 'stop the mirror'],
+    seed: 2,
   },
 ];

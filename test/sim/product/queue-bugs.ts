@@ -61,7 +61,7 @@ const bugs: readonly PlantedBug[] = [
     replace:
       'if (adapted.kind === "unchanged") return { records: [this.#recordOf(entry, {}, now)], response: { ...success, stateEpoch, startOffset, stateBatches } }; const record =',
     expects: /has not fenced the earlier ones/,
-    seed: 3,
+    seed: 4,
   },
   {
     name: '6: a leader delivers records above the high watermark',
