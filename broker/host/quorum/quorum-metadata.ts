@@ -16,7 +16,7 @@ import {
 import type { ControllerCommandName, ControllerCommands } from '../../core/controller/controller.ts';
 import type { ConfigOwner } from '../../core/config/config-cache.ts';
 import { MetadataDelta } from '../../core/metadata/delta.ts';
-import { mirrorVersion } from '../../core/metadata/features.ts';
+import { mirrorVersion, walVersion } from '../../core/metadata/features.ts';
 import { emptyImage } from '../../core/metadata/image.ts';
 import { replaceImage } from '../../core/metadata/image-replacement.ts';
 import type { Leadership } from '../../core/raft/leadership.ts';
@@ -94,10 +94,10 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
   #controller: { readonly host: ControllerHost; readonly leadership: Leadership } | undefined;
   #isClosed = false;
   /**
-   * The offset at which `caudal.mirror.version` has returned to 0. Nodes of Apache Kafka may join from then on, but they fail at the repeated
-   * TopicRecords of mirrored topics. So a snapshot replaces the log up to here.
+   * The offset at which `caudal.mirror.version` or `caudal.wal.version` has returned to 0. Nodes of Apache Kafka may join from then on, but
+   * they fail at the record of the former level, and at the repeated TopicRecords of mirrored topics. So a snapshot replaces the log up to here.
    */
-  #mirrorsEndedAt = -1;
+  #levelLoweredAt = -1;
 
   private constructor(options: QuorumMetadataOptions, folder: OpenedMetadataFolder) {
     const { ports, self, isFounder, clusterId, bootstrap, timeouts } = options;
@@ -109,7 +109,8 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     this.#next = log.endOffset;
     this.#epoch = log.epoch;
     this.publisher.subscribe(({ lastContainedOffset }, { features }) => {
-      if (features.changed.get(mirrorVersion) === 0) this.#mirrorsEndedAt = lastContainedOffset;
+      if ([mirrorVersion, walVersion].some((name) => features.changed.get(name) === 0))
+        this.#levelLoweredAt = lastContainedOffset;
     });
     const voters = voterHistoryOf(stored, new VoterSet(isFounder ? [self] : []));
     this.node = new QuorumNode({
@@ -270,7 +271,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
   #maybeSnapshot(): void {
     const { snapshotBytes = snapshotBytesDefault } = this.#options;
     const image = this.publisher.image();
-    const replacesLog = this.log.position.startOffset <= this.#mirrorsEndedAt;
+    const replacesLog = this.log.position.startOffset <= this.#levelLoweredAt;
     const isDue = replacesLog || this.log.bytesSinceSnapshot >= snapshotBytes;
     if (!isDue || image.transaction !== undefined) return;
     this.node.snapshot(image, this.#next, replacesLog).catch((error: unknown) => this.#fail(error));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setFeatureLevel } from '../../../../client/admin/features.ts';
 import { describeMirrors } from '../../../../client/admin/mirrors.ts';
 import { alterMirrorApi, alterMirrorRequest } from '../../../../common/protocol/generated/alter-mirror.ts';
-import { mirrorVersion } from '../../../../broker/core/metadata/features.ts';
+import { mirrorVersion, walVersion } from '../../../../broker/core/metadata/features.ts';
 import {
   describeMirrorsApi,
   describeMirrorsRequest,
@@ -97,6 +97,22 @@ mirrorStory(
     await target.start([1, 2, 3]);
     await target.client.produce(orders, ['b']);
     assert.deepEqual(await target.client.read(orders), ['a', 'b']);
+  },
+  { target: { brokers: 3 } },
+);
+
+mirrorStory(
+  `the metadata log is also replaced when ${walVersion} returns to 0`,
+  async ({ target }) => {
+    await setFeatureLevel(target.cluster, { name: walVersion, level: 1, validateOnly: false });
+    await target.eventually('each broker has the level', () =>
+      target.brokers.values().every(({ quorum }) => quorum!.publisher.image().features.has(walVersion)),
+    );
+    const lastOffset = target.image.lastContainedOffset;
+    await setFeatureLevel(target.cluster, { name: walVersion, level: 0, validateOnly: false });
+    await target.eventually('each metadata log starts after the record of level 1', () =>
+      target.brokers.values().every(({ quorum }) => quorum!.log.position.startOffset > lastOffset),
+    );
   },
   { target: { brokers: 3 } },
 );
