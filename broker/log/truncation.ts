@@ -143,9 +143,9 @@ export function restartLog(log: PartitionLog, offset: Offset): string[] {
 
 /**
  * Rebuilds the producer state of a truncated log. No batches may be placed until the promise resolves. `emptyAt` is an offset at which
- * the log is known to have had no producers; undefined if there is none. Rejects with DiskError and CorruptLogError.
+ * the log is known to have had no producers; undefined if there is none. Throws DiskError, and rejects with DiskError and CorruptLogError.
  */
-export async function rebuildProducers(log: PartitionLog, emptyAt: number | undefined): Promise<void> {
+export function rebuildProducers(log: PartitionLog, emptyAt: number | undefined): Promise<void> {
   const { producers, context, logEndOffset } = log;
   const range = { first: log.segments[0]!.baseOffset, limit: logEndOffset };
   const snapshot = emptyAt === undefined ? newestSnapshot(context, fileNames(context), range) : undefined;
@@ -153,6 +153,12 @@ export async function rebuildProducers(log: PartitionLog, emptyAt: number | unde
   const lacksBatches = log.hasRemoteRecords && emptyAt === undefined && snapshot === undefined;
   const dropped = lacksBatches ? producersBefore(producers.entries(), log.segments[0]!.baseOffset) : [];
   producers.restore(snapshot?.entries ?? dropped);
+  return continueProducers(log, from);
+}
+
+/** Applies the batches from offset `from` on to the producer state. Rejects with DiskError and CorruptLogError. */
+export async function continueProducers(log: PartitionLog, from: number): Promise<void> {
+  const { producers } = log;
   for (const segment of log.segments.slice(log.segmentIndexFor(from))) {
     if (segment.size === 0 || segment.removed) continue;
     for await (const { bytes, start } of batchesOf(log, segment, segment.positionNear(from) ?? 0))

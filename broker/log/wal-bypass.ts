@@ -143,6 +143,8 @@ export class WalBypass {
     const last = log.segmentIndexFor(end - 1);
     const segments = log.segments.slice(Math.min(log.segmentIndexFor(log.recoveryPoint), last), last + 1);
     const newest = segments.at(-1)!;
+    // Retention has deleted the run. The next segment may have no file yet, so its name must not count as durable.
+    if (newest.baseOffset >= end) return;
     try {
       for (const segment of segments) if (this.#isServed(stored)) await segment.syncRecords();
       if (this.#named.has(newest) || !this.#isServed(stored)) return;

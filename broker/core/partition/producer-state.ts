@@ -249,10 +249,8 @@ export class ProducerState {
   #applyReset(marker: TransactionMarker, offset: Offset, timestamp: number): void {
     // A copied marker may follow an open transaction, if the other cluster has compacted its abort marker. Our own reset aborts it later.
     const ended = [...this.#entries.values()].filter((entry) => entry.currentTxnFirstOffset < 0);
-    // After a crash, a marker that was deleted is applied to a state that has later batches already.
-    const removed = ended.filter(({ batches }) => (batches.at(-1)?.lastOffset ?? -1) < offset);
-    for (const { producerId } of removed) this.#set(producerId, undefined);
-    for (const entry of removed) {
+    for (const { producerId } of ended) this.#set(producerId, undefined);
+    for (const entry of ended) {
       const producerId = unforwardedProducerId(entry.producerId);
       if (isForwardedProducerId(entry.producerId) && !this.#entries.has(producerId))
         this.#set(producerId, { ...entry, producerId });

@@ -20,6 +20,8 @@ export class LoggedTruncations {
   /** For each truncation, the lowest offset of it and all later ones. */
   #limits: number[] | undefined;
   #passed = 0;
+  /** A checkpoint has covered the truncations up to this group, even if its file is lost. */
+  #coveredGroup = -1;
 
   add(truncation: Truncation): void {
     this.#truncations.push(truncation);
@@ -27,8 +29,16 @@ export class LoggedTruncations {
     this.syncedOffset = Math.min(this.syncedOffset, truncation.offset);
   }
 
-  /** The lowest offset at which the log was truncated after `group`, by default at any time; Infinity if it was not. */
-  lowestAfter(group = -1): number {
+  addSynced(offset: number): void {
+    this.syncedOffset = offset;
+    // Batches that follow a truncation bypass the write-ahead log only after a checkpoint (checkpoint-cover.ts).
+    const covered = this.#truncations.findLast((truncation) => truncation.offset < offset);
+    this.#coveredGroup = Math.max(this.#coveredGroup, covered?.group ?? -1);
+  }
+
+  /** The lowest offset at which the log was truncated after its last checkpoint; Infinity if it was not. */
+  lowestAfter(checkpointGroup = -1): number {
+    const group = Math.max(checkpointGroup, this.#coveredGroup);
     return this.#truncations.reduce(
       (lowest, truncation) => (truncation.group > group ? Math.min(lowest, truncation.offset) : lowest),
       Infinity,
@@ -65,7 +75,7 @@ export async function readLoggedTruncations(wal: WriteAheadLog): Promise<Map<str
     found.set(key, truncations);
     if (entry.kind === 'start-offset')
       truncations.startOffset = Math.max(truncations.startOffset, entry.offset);
-    else if (entry.kind === 'synced') truncations.syncedOffset = entry.offset;
+    else if (entry.kind === 'synced') truncations.addSynced(entry.offset);
     else truncations.add({ group: entry.group, offset: entry.kind === 'truncate' ? entry.offset : 0 });
   }
   return found;

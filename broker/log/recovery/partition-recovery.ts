@@ -31,6 +31,7 @@ import { Segment, segmentBaseOffset, type SegmentContext, segmentName } from '..
 import { finishSwaps, isLeftOver } from '../segment/segment-swap.ts';
 import { newestSnapshot, removeSnapshots } from '../files/snapshot-files.ts';
 import { recoverLocalStart } from '../files/local-start-file.ts';
+import { type DeletedProducers, hasDeletedRuns, readDeletedRuns } from './deleted-producers.ts';
 
 /** Durable bytes of a partition are damaged. Its files stay unchanged, and it is not served. */
 export class DamagedLogError extends Error {
@@ -41,6 +42,7 @@ export interface OpenedPartition extends PartitionLogState {
   /** The last checkpoint. If the log was truncated later, only the part that is still valid. */
   readonly point: RecoveryPoint | undefined;
   readonly scanned: ScannedTail;
+  readonly deleted: DeletedProducers | undefined;
   /** Bytes that were truncated from the end. */
   readonly truncatedBytes: number;
   /** The log differs from its last checkpoint. */
@@ -55,6 +57,7 @@ interface Recovery {
   readonly producers: ProducerState;
   readonly firstBaseOffset: number;
   readonly scanned: ScannedTail;
+  readonly deleted: DeletedProducers | undefined;
   /** The producer state is complete up to this offset. */
   producersFrom: number;
   /** The log start offset, if it is below the local start. */
@@ -396,6 +399,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
   const options = { ...given, logStartOffset, point: validPoint(given, names) };
   const { segments, removed } = segmentsIn(names, options);
   const wasTruncated = dropTruncated(options, segments);
+  const deleted = hasDeletedRuns(options) ? await readDeletedRuns(options, segments) : undefined;
   const hasDeleted = finishDeletions(options, segments);
   const hasRebuilt = await loadTransactions(given, segments, { names, end: durableEnd(options) });
   const namesChanged = hasDeleted || removed || wasTruncated || hasRebuilt || names.length < listed.length;
@@ -415,6 +419,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
     epochs: readEpochs(options),
     producers: new ProducerState(),
     scanned: new ScannedTail(),
+    deleted,
     firstBaseOffset: segments[0]!.baseOffset,
     producersFrom: -1,
     remoteFrom: localStart > given.logStartOffset ? given.logStartOffset : undefined,
@@ -480,6 +485,7 @@ function finish(recovery: Recovery, found: readonly Segment[]): OpenedPartition 
     epochs: recovery.epochs,
     producers: recovery.producers,
     scanned: recovery.scanned,
+    deleted: recovery.deleted,
     truncatedBytes: recovery.truncatedBytes,
     changed: recovery.namesChanged || !isAsCheckpointed(recovery, segments),
   };

@@ -38,6 +38,7 @@ import { walKey } from '../wal/wal-history.ts';
 import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
 import { misplacedFolders, topicIdIn, withPresentNames } from './renamed-topics.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import type { DeletedProducers } from './deleted-producers.ts';
 
 /** The quorum keeps the log of this topic, not the store. */
 const metadataTopic = '__cluster_metadata';
@@ -94,6 +95,7 @@ interface Opening {
   readonly truncations: ReadonlyMap<string, LoggedTruncations>;
   readonly reads: RecoveryReads;
   readonly scanned: Map<StoredPartition, ScannedTail>;
+  readonly deleted: Map<PartitionLog, DeletedProducers>;
   /** The last checkpoint of each log. A log that ends earlier has lost records. */
   readonly pointOf: Map<StoredPartition, RecoveryPoint>;
   /** Logs whose torn tail was truncated. */
@@ -217,6 +219,7 @@ function addOpened(opening: Opening, { identity, config, opened }: OpenedFolder)
   stored.log.metadataSynced = opening.wasClean || (point?.offset ?? 0) > 0;
   stored.log.epochsDirty = opened.changed;
   opening.scanned.set(stored, opened.scanned);
+  if (opened.deleted !== undefined) opening.deleted.set(stored.log, opened.deleted);
   if (opened.truncatedBytes === 0) return;
   opening.truncatedTails.add(stored);
   opening.options.context.logger.warn('log tail truncated', {
@@ -410,6 +413,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
     truncations: await readLoggedTruncations(wal),
     reads: new RecoveryReads(context.clock),
     scanned: new Map(),
+    deleted: new Map(),
     pointOf: new Map(),
     truncatedTails: new Set(),
     strays: new Map(),
@@ -422,7 +426,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
   }
   await openFolders(opening);
   for (const point of opening.points.values()) checkPresent(opening, point);
-  const replay = new StoreReplay(store, {
+  const replay = new StoreReplay(store, opening.deleted, {
     find: (entry) => targetOf(opening, entry),
     onDropped: ({ topicId, partition }) => dropStray(opening, topicId, partition),
     onDamage: ({ log }, reason) => {
@@ -442,6 +446,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
     if (!stored.log.closed)
       await rebuildProducers(stored.log, hadNone ? stored.log.recoveryPoint : undefined);
   }
+  for (const [log, deleted] of opening.deleted) if (deleted.isNeededBy(log)) await deleted.restore(log);
   assumeCompactions(opening);
   await startWriteAhead(opening, replay.truncated);
   await forgetAbsent(opening);

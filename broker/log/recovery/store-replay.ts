@@ -12,14 +12,11 @@
 // partitions that the cluster no longer has.
 
 import type { Offset } from '../../../common/base/brand.ts';
-import { applyToProducers } from '../../core/partition/batch-producers.ts';
-import type { ProducerState } from '../../core/partition/producer-state.ts';
 import {
   batchBaseOffset,
   batchBytes,
   batchCrc,
   batchLastOffset,
-  batchProducerId,
   firstHole,
 } from '../../../common/protocol/record-batch.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
@@ -31,6 +28,7 @@ import type { ScannedTail } from './scanned-tail.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import { truncateLog } from '../truncation.ts';
 import type { WalAppendEntry, WalDropEntry, WalEntry } from '../wal/wal-format.ts';
+import { DeletedProducers } from './deleted-producers.ts';
 
 export interface ReplayTarget {
   readonly stored: StoredPartition;
@@ -50,28 +48,19 @@ export interface ReplayCallbacks {
 /** Pending bytes that trigger a flush. Limits the memory of a replay, and the work that a kill undoes. */
 const flushBytes = 1 << 20;
 
-/**
- * Applies a batch that was deleted after the last checkpoint to the state of its producer. Otherwise the next batch of the producer
- * would be out of order. The state may include later batches already.
- */
-function applyDeleted(producers: ProducerState, bytes: Uint8Array, at: number): void {
-  const last = producers.get(batchProducerId(bytes, at))?.batches.at(-1);
-  if (last !== undefined && last.lastOffset >= batchBaseOffset(bytes, at)) return;
-  if (batchBaseOffset(bytes, at) <= (producers.reset?.markerOffset ?? -1)) return;
-  applyToProducers(producers, bytes, at);
-  producers.keep();
-}
-
 export class StoreReplay {
   readonly #store: LogStore;
+  readonly #deleted: Map<PartitionLog, DeletedProducers>;
   readonly #callbacks: ReplayCallbacks;
   /** Truncated logs. Their producer state must be rebuilt from the log. */
   readonly truncated: Set<StoredPartition> = new Set();
   entries = 0;
   appended = 0;
 
-  constructor(store: LogStore, callbacks: ReplayCallbacks) {
+  /** The replay adds the deleted batches to `deleted`. */
+  constructor(store: LogStore, deleted: Map<PartitionLog, DeletedProducers>, callbacks: ReplayCallbacks) {
     this.#store = store;
+    this.#deleted = deleted;
     this.#callbacks = callbacks;
   }
 
@@ -136,9 +125,7 @@ export class StoreReplay {
       if (baseOffset >= limit) return;
       const needless = Math.max(Math.min(log.recoveryPoint, log.logEndOffset), log.segments[0]!.baseOffset);
       if (batchLastOffset(bytes, at) < needless) {
-        // A later batch of the producer may have bypassed the write-ahead log. An outdated state is worse than none.
-        if (baseOffset < (truncations?.syncedOffset ?? 0)) continue;
-        if (baseOffset >= log.recoveryPoint) applyDeleted(log.producers, bytes, at);
+        if (baseOffset >= log.recoveryPoint) this.#deletedOf(log).apply(bytes, at);
         continue;
       }
       if (baseOffset < log.logEndOffset) {
@@ -157,6 +144,11 @@ export class StoreReplay {
       stored.checkpointDue = true;
       this.appended++;
     }
+  }
+
+  #deletedOf(log: PartitionLog): DeletedProducers {
+    if (!this.#deleted.has(log)) this.#deleted.set(log, new DeletedProducers(log.recoveryPoint));
+    return this.#deleted.get(log)!;
   }
 
   #takeOutOfService(stored: StoredPartition, reason: string): void {

@@ -48,6 +48,25 @@ for (const start of [2, 3])
     assert.equal(producers.reset?.markerOffset, 2);
   });
 
+test('a restart does not open a transaction again whose records are deleted, but not its marker', async () => {
+  const follower = await Follower.start({ segmentBytes: 100 });
+  await follower.copy(0, 1);
+  await follower.checkpoint();
+  await follower.copy(
+    1,
+    1,
+    batchOf([record('x')], { producerId: 7, producerEpoch: 0, baseSequence: 0, attributes: 0x10 }),
+  );
+  const marker = { kind: 'commit', producerId: 7, producerEpoch: 1, coordinatorEpoch: 0 } as const;
+  await follower.copy(2, 1, encodeMarker(marker, 0, crc32c));
+  const before = follower.stored.log.producers.active();
+  await follower.life.opened.store.deleteRecordsBefore(follower.stored, 2 as Offset, 'delete-records');
+  await follower.kill();
+  const { producers } = follower.stored.log;
+  assert.equal(producers.transactions.firstOpen, undefined);
+  assert.deepEqual(producers.active(), before);
+});
+
 test('a repeated deletion resolves only when the log start offset is durable', async () => {
   const follower = await Follower.start();
   await follower.copy(0, 1);

@@ -98,7 +98,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'the reset marker keeps the producers of the source',
     file: 'broker/core/partition/producer-state.ts',
-    find: 'for (const { producerId } of removed) this.#set(producerId, undefined);',
+    find: 'for (const { producerId } of ended) this.#set(producerId, undefined);',
     replace: '',
     expects: /\+ +'7@0'/,
     words: ['log/reset', 'forgets the copied producers'],

@@ -37,6 +37,13 @@ async function bypassing(config: Partial<LogConfig> = {}): Promise<Follower> {
   return follower;
 }
 
+/** The `synced` entry of the next run does not reach the disk. */
+function loseNextEntry(follower: Follower): void {
+  const { bypass } = storeOf(follower);
+  const { syncedBytes } = bypass;
+  follower.hold((kind) => kind === 'write-durable' && bypass.syncedBytes > syncedBytes);
+}
+
 async function assertKept(follower: Follower, end: number): Promise<void> {
   await settle();
   const { acknowledgeableOffset } = follower.stored;
@@ -84,6 +91,7 @@ export const stories: Readonly<Record<string, () => Promise<void>>> = {
   async 'a large batch after a truncation survives'() {
     const follower = await bypassing();
     await follower.truncate(1);
+    loseNextEntry(follower);
     await follower.copy(1, 1, large);
     await assertKept(follower, 2);
   },
@@ -96,6 +104,7 @@ export const stories: Readonly<Record<string, () => Promise<void>>> = {
     follower.disk.capacityBytes = Infinity;
     await follower.checkpoint();
     release();
+    loseNextEntry(follower);
     await follower.copy(2, 0, large);
     await assertKept(follower, 3);
   },
@@ -217,13 +226,56 @@ export const stories: Readonly<Record<string, () => Promise<void>>> = {
     for (const stored of logs) assert.equal(stored.durableOffset, 2);
   },
 
-  async 'a producer whose batches are all deleted gets no outdated state'() {
+  async 'deleted runs and deleted small batches leave the state of their producers'() {
+    for (const config of [oneBatchEach, {}]) {
+      const follower = await bypassing(config);
+      for (const [producerId, bytes] of [500, 17_000, 500].entries())
+        await follower.copy(
+          2 + producerId,
+          0,
+          batchOfBytes(bytes, { producerId, producerEpoch: 0, baseSequence: 0 }),
+        );
+      const before = follower.stored.log.producers.active();
+      await storeOf(follower).deleteRecordsBefore(follower.stored, 5 as Offset, 'delete-records');
+      await assertKept(follower, 5);
+      assert.deepEqual(follower.stored.log.producers.active(), before, 'a producer is forgotten');
+    }
+  },
+
+  async 'without its checkpoint file, a start does not repeat a truncation that a run has followed'() {
+    for (const offset of [0, 1]) {
+      const follower = await bypassing();
+      await follower.truncate(offset);
+      await follower.checkpoint();
+      await follower.copy(offset, 1, large);
+      follower.damage = (disk) => disk.remove('/data/caudal-recovery-checkpoint');
+      await assertKept(follower, offset + 1);
+    }
+  },
+
+  async 'a run that is deleted before its sync does not name the next segment'() {
+    const follower = await bypassing(oneBatchEach);
+    let held = 0;
+    const release = follower.hold((kind) => kind === 'sync-directory' && held++ === 0);
+    await follower.copy(2, 0, large);
+    await follower.copy(3, 0, large);
+    await follower.checkpoint();
+    await storeOf(follower).deleteRecordsBefore(follower.stored, 4 as Offset, 'delete-records');
+    await follower.life.housekeeping.retainBelowStart(follower.stored);
+    release();
+    await settle();
+    await follower.copy(4, 0, large);
+    await assertKept(follower, 5);
+  },
+
+  async 'a producer whose last deleted batch is gone gets no outdated state'() {
     const follower = await bypassing(oneBatchEach);
     const producer = { producerId: 7, producerEpoch: 0 };
     await follower.copy(2, 0, batchOfBytes(500, { ...producer, baseSequence: 0 }));
     await follower.copy(3, 0, batchOfBytes(17_000, { ...producer, baseSequence: 1 }));
     await follower.copy(4, 0, large);
     await storeOf(follower).deleteRecordsBefore(follower.stored, 4 as Offset, 'delete-records');
+    follower.damage = (disk) => disk.remove(segmentPath(3));
     await assertKept(follower, 5);
     assert.equal(follower.stored.log.producers.get(7), undefined, 'the producer has an outdated state');
   },
