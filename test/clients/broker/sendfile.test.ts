@@ -1,7 +1,7 @@
 // Tests that a real broker sends stored records by sendfile: intact, and only to the client that has asked for them.
 
 import assert from 'node:assert/strict';
-import { closeSync, openSync, readdirSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import net from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -124,7 +124,10 @@ test(
     const expected: Uint8Array[] = [];
     for (const topic of topics) {
       client.connection.send(fetchFrame(topic));
-      expected.push(withLength(await client.connection.nextFrame()));
+      const response = withLength(await client.connection.nextFrame());
+      const log = readFileSync(logOf(topic));
+      assert.ok(log.equals(response.subarray(-log.length)), `the response ends with the log of ${topic}`);
+      expected.push(response);
     }
     const copied = await sentBytes('copy');
     const descriptors = (): number => readdirSync(`/proc/${broker.pid}/fd`).length;

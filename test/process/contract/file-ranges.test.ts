@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { fstatSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -13,6 +13,7 @@ import {
   type RangeThreadsOptions,
   startRangeThread,
 } from '../../../broker/os/file-ranges/range-threads.ts';
+import type { CheckJob, SendJob } from '../../../broker/os/file-ranges/thread-messages.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import { systemTimers } from '../../../common/os/timers.ts';
 import type { DiskFile } from '../../../common/port/disk.ts';
@@ -235,6 +236,52 @@ test('a send keeps its file, although the owner closes it and opens others', onL
   for (const other of others) other.close();
   assert.ok(Buffer.concat(Array.from({ length: bench.copies }, () => content)).equals(peer.received()));
 });
+
+/** Identifies the socket or the file of a descriptor. Undefined if it is closed. */
+function inodeOf(descriptor: number): string | undefined {
+  try {
+    const { dev, ino } = fstatSync(descriptor, { bigint: true });
+    return `${dev}:${ino}`;
+  } catch {
+    return undefined;
+  }
+}
+
+const isOpen = (inode: string | undefined): boolean =>
+  readdirSync('/proc/self/fd').some((name) => inodeOf(Number(name)) === inode);
+
+function closesOnExec(descriptor: number): boolean {
+  const [, flags] = /^flags:\s+(\d+)$/m.exec(readFileSync(`/proc/self/fdinfo/${descriptor}`, 'utf8'))!;
+  return (Number.parseInt(flags!, 8) & 0o2000000) !== 0;
+}
+
+// The thread gets its job only after the owners have closed everything. Under load, that order is rare.
+for (const kind of ['send', 'check'])
+  for (const end of ['answers', 'dies'])
+    test(`a ${kind} keeps its descriptors exactly until its thread ${end}`, onLinux, async (t) => {
+      const bench = real(t);
+      const { port, file, workers, harness } = bench;
+      const { stream, peer } = await connect(t, bench);
+      const post = t.mock.method(Worker.prototype, 'postMessage', ignore);
+      let isDone = false;
+      if (kind === 'send') stream.writeRanges!([rangeOf(file)], () => (isDone = true));
+      else void port.check(file, check).then(() => (isDone = true));
+      const job = post.mock.calls[0]!.arguments[0] as SendJob | CheckJob;
+      post.mock.restore();
+      const descriptors = 'socket' in job ? [job.socket, job.pieces[0]![0]] : [job.file];
+      const inodes = descriptors.map(inodeOf);
+      assert.ok(descriptors.every(closesOnExec));
+
+      stream.destroy();
+      file.close();
+      await harness.until(() => peer.isEnded(), 'the close');
+      assert.deepEqual(descriptors.map(inodeOf), inodes);
+
+      if (end === 'answers') workers[0]!.postMessage(job, []);
+      else await workers[0]!.terminate();
+      await harness.until(() => isDone, 'the end of the job');
+      assert.deepEqual(inodes.filter(isOpen), []);
+    });
 
 test('the death of the sender closes its connections, and pauses the port', onLinux, async (t) => {
   const bench = real(t);
