@@ -1,11 +1,12 @@
 // Tests that a real broker sends stored records by sendfile: intact, and only to the client that has asked for them.
 
 import assert from 'node:assert/strict';
-import { closeSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import net from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { openLinuxCalls } from '../../../broker/os/file-ranges/linux-calls.ts';
+import { nodeFfi } from '../../../common/os/node-internals.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
@@ -50,6 +51,24 @@ function connect(): net.Socket {
   return net.connect({ host: '127.0.0.1', port: Number(broker.bootstrap.split(':')[1]) });
 }
 
+/**
+ * Some machines evict pages although they have free memory. The broker then closes connections and copies records. Returns false if
+ * this user may not lock so much memory.
+ */
+function lockInCache(path: string): boolean {
+  const libc = nodeFfi()!.dlopen(null, {
+    mmap: { arguments: ['int64', 'int64', 'int32', 'int32', 'int32', 'int64'], return: 'int64' },
+    mlock: { arguments: ['int64', 'int64'], return: 'int32' },
+  }).functions;
+  const PROT_READ = 1;
+  const MAP_SHARED = 1;
+  const file = openSync(path, 'r');
+  const { size } = fstatSync(file, { bigint: true });
+  const address = libc.mmap(0n, size, PROT_READ, MAP_SHARED, file, 0n);
+  closeSync(file);
+  return libc.mlock(address, size) === 0;
+}
+
 before(async () => {
   broker = await startCaudal();
   client = await WireClient.connect(broker.bootstrap);
@@ -59,6 +78,10 @@ before(async () => {
   }
   await client.close();
   await broker.stop();
+  if (process.platform === 'linux' && !topics.map(logOf).every(lockInCache))
+    console.warn(
+      'The logs are not locked in memory, so an eviction can fail these tests. Raise `ulimit -l`.',
+    );
   await broker.start();
   client = await WireClient.connect(broker.bootstrap);
 });
@@ -93,13 +116,13 @@ test('kcat reads by sendfile with checks of the CRC, and its second pass is trus
   await pass(showsCache ? 'sendfile_trusted' : 'sendfile');
 });
 
-/** Resolves with false if the connection gets a byte that is not of its response. It closes after `closeAt` bytes. */
-function readsOwnBytes(
+/** Resolves with what the connection has got. It closes after `closeAt` bytes. */
+function fetchAndClose(
   topic: string,
   expected: Uint8Array,
   closeAt: number,
   resets: boolean,
-): Promise<boolean> {
+): Promise<'its bytes' | 'other bytes' | 'an early close'> {
   const socket = connect();
   let received = 0;
   let isOwn = true;
@@ -112,7 +135,11 @@ function readsOwnBytes(
     else socket.destroy();
   });
   return new Promise((resolve, reject) => {
-    socket.on('error', reject).on('close', () => resolve(isOwn && received >= closeAt));
+    socket
+      .on('error', reject)
+      .on('close', () =>
+        resolve(!isOwn ? 'other bytes' : received < closeAt ? 'an early close' : 'its bytes'),
+      );
   });
 }
 
@@ -137,9 +164,9 @@ test(
       for (let number = next++; number < 3_000; number = next++) {
         const response = expected[number % 3]!;
         const closeAt = number % 100 === 0 ? response.length : 1 + (number % 7) * 40_000;
-        assert.ok(
-          await readsOwnBytes(topics[number % 3]!, response, closeAt, number % 2 === 0),
-          `connection ${number} gets other bytes than its response`,
+        assert.equal(
+          await fetchAndClose(topics[number % 3]!, response, closeAt, number % 2 === 0),
+          'its bytes',
         );
       }
     };
