@@ -179,6 +179,20 @@ function holeIsReal(bytes: Uint8Array, start: number, offset: number, crc32c: Cr
   return verified(bytes, { start: 0, end: start }, crc32c).end === start;
 }
 
+/**
+ * Returns `end`, or the start of the last batch before it if only the next header can confirm the offsets of that batch. A damaged base
+ * offset looks like a gap, and its reader would skip records. `offset` is the expected start of `bytes`.
+ */
+function confirmedEnd(bytes: Uint8Array, end: number, offset: number, room: number): number {
+  if (Math.min(end + batchHeaderBytes, room) <= bytes.length) return end;
+  let confirmed = end;
+  for (let at = 0, expected = offset; at < end; at += batchBytes(bytes, at)) {
+    confirmed = batchBaseOffset(bytes, at) === expected ? end : at;
+    expected = batchLastOffset(bytes, at) + 1;
+  }
+  return confirmed;
+}
+
 async function readSegment(
   segment: Segment,
   log: PartitionLog,
@@ -203,18 +217,20 @@ async function readSegment(
         if (have >= longReadBytesMin && budget?.isSpent() === true) await budget.nextSlice();
         // The bytes may be from before the truncation, and would then look damaged.
         if (segment.truncations !== truncations) return await readSegment(segment, log, range, dependencies);
-        const sound = soundEnd(chunk.bytes, have, segment, segment.size - position);
+        const room = segment.size - position;
+        const sound = soundEnd(chunk.bytes, have, segment, room);
         const selected = selectBatches(chunk.bytes, 0, sound, range);
         const span = verified(chunk.bytes, selected, crc32c);
-        if (span.end > span.start) {
+        const end = confirmedEnd(chunk.bytes.subarray(0, have), span.end, range.offset, room);
+        if (end > span.start) {
           if (!holeIsReal(chunk.bytes, span.start, range.offset, crc32c))
             throw new CorruptLogError(segment.logPath, position, 'a checksum does not match');
           keep = true;
-          const parts = [chunk.bytes.subarray(span.start, span.end)];
-          const end = { segment, position: position + span.end, truncations };
-          return { parts, bytes: span.end - span.start, chunks: [chunk], end };
+          const parts = [chunk.bytes.subarray(span.start, end)];
+          const place = { segment, position: position + end, truncations };
+          return { parts, bytes: end - span.start, chunks: [chunk], end: place };
         }
-        if (selected.end > selected.start)
+        if (span.end < selected.end)
           throw new CorruptLogError(segment.logPath, position + span.start, 'a checksum does not match');
         if (have < size) throw new CorruptLogError(segment.logPath, position + have, 'the file ends early');
         if (sound < have && span.start >= sound)
@@ -225,7 +241,7 @@ async function readSegment(
             batchLastOffset(chunk.bytes, span.start) >= range.limitOffset ||
             (length > range.maxBytes && !range.minOneBatch);
           if (refused) return nothingRead;
-          want = Math.max(length, readBytesMin);
+          want = Math.max(length + batchHeaderBytes, readBytesMin);
         }
         position += span.start;
       } finally {
@@ -244,7 +260,7 @@ async function readSegment(
  */
 export async function readWholeBatches(
   log: PartitionLog,
-  { segment, position }: FilePlace,
+  { segment, position, offset }: FilePlace & { readonly offset: number },
   size: number,
   { pool, crc32c, budget }: ColdReadDependencies,
 ): Promise<{ readonly chunk: Chunk; readonly end: number; readonly nextOffset: number } | undefined> {
@@ -255,7 +271,8 @@ export async function readWholeBatches(
     const have = await lease.file.read(chunk.bytes.subarray(0, size), position);
     if (have >= longReadBytesMin && budget?.isSpent() === true) await budget.nextSlice();
     const sound = soundEnd(chunk.bytes, have, segment, segment.size - position);
-    const { end } = verified(chunk.bytes, selectBatches(chunk.bytes, 0, sound, everything), crc32c);
+    const intact = verified(chunk.bytes, selectBatches(chunk.bytes, 0, sound, everything), crc32c);
+    const end = confirmedEnd(chunk.bytes.subarray(0, have), intact.end, offset, segment.size - position);
     if (end === 0) return undefined;
     keep = true;
     return { chunk, end, nextOffset: nextOffsetOf([chunk.bytes.subarray(0, end)]) };

@@ -174,7 +174,7 @@ export class SequentialReads {
 
   async #fill(log: PartitionLog, block: Block, place: FilePlace, size: number): Promise<void> {
     if (this.#find(log, block.baseOffset) !== block) return;
-    const read = await readWholeBatches(log, place, size, this.#options);
+    const read = await readWholeBatches(log, { ...place, offset: block.baseOffset }, size, this.#options);
     if (read === undefined) return;
     const { chunk, end, nextOffset } = read;
     const isNext = batchBaseOffset(chunk.bytes, 0) === block.baseOffset || isCompacted(log.config);
