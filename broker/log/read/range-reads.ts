@@ -3,6 +3,7 @@
 // - A range is verified before its response is encoded. An earlier verification is trusted for a while, if all pages are cached. A
 //   use does not renew that time.
 // - It holds a lease on its file until it is released, so retention, compaction and renamed folders do not disturb it.
+// - An eviction that revokes a range causes a pause. Otherwise slow readers could close each other's connections for ever.
 // - Anything unusual gives undefined. A normal read follows, which finds and reports damage and errors of the disk.
 
 import { assert } from '../../../common/base/assert.ts';
@@ -34,6 +35,7 @@ interface RangePlan {
 }
 
 const readsAtOnceMax = 12;
+const evictionPauseMs = 60_000;
 
 const isCurrent = ({ log, segment, truncations }: RangePlan): boolean =>
   !log.closed && !segment.removed && segment.truncations === truncations;
@@ -48,6 +50,7 @@ export class RangeReads {
   readonly #inTurn: InTurn;
   readonly #headers = new Uint8Array(headerReadBytes);
   #unsent = 0;
+  #pausedUntil = -Infinity;
   /** The system has reported cached pages, so `none` means an eviction. */
   #seesCache = false;
 
@@ -57,10 +60,11 @@ export class RangeReads {
   }
 
   read(log: PartitionLog, range: ReadRange): RangeRead | Promise<RangeRead> {
-    const plan = this.#plan(log, range);
-    if (plan === undefined || this.#options.trustMs() === 0 || !this.#options.port.prepare())
-      return undefined;
+    const { port, clock, trustMs } = this.#options;
+    if (trustMs() === 0 || clock.monotonic() < this.#pausedUntil) return undefined;
     try {
+      const plan = this.#plan(log, range);
+      if (plan === undefined || !port.prepare()) return undefined;
       return this.#readAtOnce(plan) ?? this.#inTurn(() => this.#check(plan).catch(ignoreDiskError));
     } catch (error) {
       return ignoreDiskError(error);
@@ -75,11 +79,13 @@ export class RangeReads {
     if (asked < port.bytesMin || this.#unsent >= unsentMax || log.closed || log.quarantined.size > 0)
       return undefined;
     const segment = log.segments[log.segmentIndexFor(offset)]!;
-    // A normal read loads a missing index.
-    const { size, baseOffset, nextOffset, truncations, offsetIndex: index } = segment;
+    const { size, baseOffset, nextOffset, truncations } = segment;
     const limitOffset = Math.min(visibleEnd, fileRangeBelow, nextOffset);
-    if (index === undefined || segment.removed || offset < baseOffset || offset >= limitOffset)
-      return undefined;
+    if (segment.removed || offset < baseOffset || offset >= limitOffset) return undefined;
+    // Reads in advance load no index. Without this, a reader that enters a segment by them would never get a range again.
+    if (segment.sealed) segment.loadStored();
+    const index = segment.offsetIndex;
+    if (index === undefined) return undefined;
     const maxBytes = Math.min(asked, readBytesMax);
     const from = index.lookup(offset - baseOffset);
     const startMax = index.lookupAbove(offset - baseOffset) ?? size;
@@ -139,8 +145,7 @@ export class RangeReads {
         return cached === 'all' && ranges.isTrusted(verified)
           ? this.#result({ ...plan, check: trusted }, found, true)
           : undefined;
-      if (cached === 'all') this.#seesCache = true;
-      else if (cached === 'some' || this.#seesCache) return undefined;
+      if (cached === 'some' || (cached === 'none' && this.#seesCache)) return undefined;
       const { baseOffset: from, nextOffset: to } = found;
       verified.add({ from, to, isDense: found.records === to - from, atMs });
       return this.#result(plan, found, cached === 'all');
@@ -149,11 +154,9 @@ export class RangeReads {
     }
   }
 
-  #result(
-    { log, segment, truncations, check }: RangePlan,
-    found: IntactBatches,
-    mustBeCached: boolean,
-  ): RangeRead {
+  #result(plan: RangePlan, found: IntactBatches, mustBeCached: boolean): RangeRead {
+    const { log, segment, truncations, check } = plan;
+    this.#seesCache ||= mustBeCached;
     if (this.#unsent >= this.#options.unsentMax) return undefined;
     const { position, length, nextOffset, records } = found;
     assert(
@@ -173,7 +176,14 @@ export class RangeReads {
     this.#unsent++;
     const release = (): void => {
       if (segment.ranges.remove(range)) this.#unsent--;
-      lease.release();
+      const wasEvicted = range.isRevoked && isCurrent(plan);
+      if (wasEvicted) this.#pausedUntil = this.#options.clock.monotonic() + evictionPauseMs;
+      try {
+        lease.release();
+      } catch (error) {
+        // The last lease closes a dropped file. The caller is a callback of a socket, which must not throw.
+        ignoreDiskError(error);
+      }
     };
     const end = { segment, position: position + length, truncations };
     return {

@@ -7,6 +7,7 @@ import { armNode, root, skipWithoutEmulator } from './emulator.ts';
 /** Each file, with one of its titles that must pass. */
 const contracts: Readonly<Record<string, string>> = {
   'test/process/contract/disk.test.ts': 'os/disk: durable writes are readable immediately, aligned or not',
+  'test/process/contract/file-ranges.test.ts': 'threads: writes and ranges keep their order',
   'broker/os/directory-lock.test.ts': 'another process with kernel locks holds the lock',
   'common/os/checksum.test.ts': 'the native module loads on this platform',
   'common/os/compression.test.ts': 'snappy: rejects input that is truncated',
@@ -16,6 +17,7 @@ const contracts: Readonly<Record<string, string>> = {
 const leftOut = [
   // These disks have no code for a processor.
   '^sim-disk:',
+  '^simulation:',
   '^observe/',
   // These measure time, which means nothing in an emulator.
   'event loop',

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { ReadPath } from '../../../broker/host/replication/read/read-path.ts';
+import type { SequentialReadLimits } from '../../../broker/limits.ts';
 import type { LogConfig } from '../../../broker/log/log-config.ts';
 import type { PartitionLog } from '../../../broker/log/partition-log.ts';
 import {
@@ -27,21 +28,27 @@ export class RangeFixture {
   readonly log: PartitionLog;
   readonly port: FileRanges;
   trustMs = 100_000;
-  readonly #readPath: ReadPath;
+  readonly readPath: ReadPath;
 
-  constructor({ timers, prng }: SimWorld, config: Partial<LogConfig> = {}) {
+  constructor({ timers, prng }: SimWorld, config: Partial<LogConfig> = {}, limits?: SequentialReadLimits) {
     this.stored = new LogFixture(config);
     this.log = this.stored.log;
     this.port = simFileRanges(timers, { prng, evictionChance: 0, count: () => {} });
     const trust = { port: this.port, clock: new SimClock(timers) };
     this.log.context.files.trust = trust;
     const ranges = { ...trust, unsentMax, trustMs: () => this.trustMs };
-    this.#readPath = new ReadPath({ pool: this.stored.pool, crc32c, coldReadsMax: 2, ranges });
+    this.readPath = new ReadPath({
+      pool: this.stored.pool,
+      crc32c,
+      coldReadsMax: 2,
+      ranges,
+      ...(limits && { inAdvance: { timers, limits } }),
+    });
   }
 
   /** The log has ten synced batches, of one record and about 10,000 bytes each. */
-  static async filled(world: SimWorld): Promise<RangeFixture> {
-    const fixture = new RangeFixture(world);
+  static async filled(world: SimWorld, limits?: SequentialReadLimits): Promise<RangeFixture> {
+    const fixture = new RangeFixture(world, {}, limits);
     for (let count = 0; count < 10; count++) fixture.append(batchOfBytes(10_000));
     await fixture.log.active.sync();
     return fixture;
@@ -64,7 +71,7 @@ export class RangeFixture {
 
   async read(range: Partial<ReadRange> = {}): Promise<ReadResult> {
     const end = this.log.logEndOffset;
-    return this.#readPath.read(this.log, {
+    return this.readPath.read(this.log, {
       offset: 0,
       limitOffset: end,
       fileRangeBelow: end,

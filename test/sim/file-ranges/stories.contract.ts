@@ -1,6 +1,12 @@
 // Stories of ranges of files, and of the trust in their verification.
 
 import assert from 'node:assert/strict';
+import {
+  DelayedFetch,
+  type FetchDependencies,
+  type FetchTarget,
+} from '../../../broker/host/replication/read/delayed-fetch.ts';
+import { storageLimits } from '../../../broker/limits.ts';
 import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
 import { nextOffsetOf, offsetAfter, recordCountOf } from '../../../broker/log/read/log-reader.ts';
 import { ReadInterrupted, releaseRead, sendPathOf } from '../../../broker/log/read/read-result.ts';
@@ -9,6 +15,7 @@ import type { InFlightRequest } from '../../../broker/server/connection/in-fligh
 import { ResponseSender } from '../../../broker/server/connection/response-sender.ts';
 import { WriterPool } from '../../../broker/server/connection/writer-pool.ts';
 import type { Offset } from '../../../common/base/brand.ts';
+import { DiskError } from '../../../common/port/disk.ts';
 import type { Stream } from '../../../common/port/network.ts';
 import type { Writer } from '../../../common/protocol/writer.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
@@ -173,5 +180,67 @@ export const stories: Readonly<Record<string, (world: SimWorld) => Promise<void>
     assert.equal(await fixture.pathOf(), 'sendfile_trusted');
     fixture.trustMs = 0;
     assert.equal(await fixture.pathOf(), 'copy');
+  },
+  async 'records are copied for a minute after an eviction has revoked a range'(world) {
+    const fixture = await RangeFixture.filled(world);
+    const slow = await fixture.read();
+    assert.ok(fixture.inode.evict(0));
+    assert.equal(await fixture.pathOf(), 'sendfile');
+    releaseRead(slow);
+    assert.equal(await fixture.pathOf(), 'copy');
+    await world.sleep(61_000);
+    assert.equal(await fixture.pathOf(), 'sendfile_trusted');
+  },
+  async 'the eviction of a whole range is not taken for a system that hides its page cache'(world) {
+    const fixture = await RangeFixture.filled(world);
+    assert.equal(await fixture.pathOf(), 'sendfile_trusted');
+    fixture.port.cachedPages = () => 'none';
+    assert.equal(await fixture.pathOf(), 'copy');
+  },
+  async 'the release of a range survives a failed close of its file'(world) {
+    const fixture = await RangeFixture.filled(world);
+    const read = await fixture.read();
+    const { file } = read.inFile!.range;
+    fixture.log.context.files.closeAll();
+    file.close = () => assert.fail(new DiskError('io', file.path, 'close failed'));
+    assert.doesNotThrow(() => releaseRead(read));
+  },
+  async 'a reader gets ranges again after a copy of the end of a segment'(world) {
+    const fixture = await RangeFixture.filled(world, storageLimits.sequentialReads);
+    fixture.log.roll();
+    fixture.append(batchOfBytes(10_000));
+    fixture.log.roll();
+    fixture.log.segments[1]!.evictIndexes();
+    assert.equal(await fixture.pathOf({ offset: 9, fileRangeBelow: 0 }), 'copy');
+    assert.equal(await fixture.pathOf({ offset: 10 }), 'sendfile_trusted');
+  },
+  async 'a fetch gets no later records if retention removes its segment during the verification'(world) {
+    const fixture = await RangeFixture.filled(world);
+    const { log, readPath } = fixture;
+    log.active.ranges.endTrust();
+    log.roll();
+    fixture.append(batchOfBytes(100));
+    const partition = { stored: { log }, highWatermark: 11, fetches: { withheldFrom: Infinity } };
+    const position = { fetchOffset: 0, maxBytes: 1 << 20, currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
+    const fetching = new DelayedFetch(
+      [{ partition, ...position } as FetchTarget],
+      { minBytes: 1, maxBytes: 1 << 20, maxWaitMs: 0, reader: 'uncommitted', takesFileRanges: true },
+      { readPath } as FetchDependencies,
+    ).run();
+    log.dropSegments(1);
+    const [result] = await fetching;
+    assert.deepEqual([result!.fault, result!.logStartOffset, result!.read.bytes], [undefined, 10, 0]);
+  },
+  async 'a damaged base offset is found in a batch at the end of a read'(world) {
+    for (const limits of [undefined, { ...storageLimits.sequentialReads, blockBytesMin: 1 }]) {
+      const fixture = await RangeFixture.filled(world, limits);
+      const length = fixture.log.size / 10;
+      // The batch at offset 2 claims offset 6.
+      fixture.stored.flip(0, 2 * length + 7, 2);
+      fixture.log.active.ranges.endTrust();
+      await fixture.pathOf({ maxBytes: length, fileRangeBelow: 0 });
+      assert.equal(offsetAfter(await fixture.read({ offset: 1, maxBytes: 2 * length })), 2);
+      await assert.rejects(fixture.read({ offset: 2, maxBytes: length }), CorruptLogError);
+    }
   },
 };

@@ -442,13 +442,19 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
 
   #result({ partition, fetchOffset }: FetchTarget, read: ReadResult): FetchResult {
     const result = resultOf(partition, read);
-    if (this.#options.reader !== 'committed' || read.bytes === 0) return result;
+    if (read.bytes === 0) return result;
     const { log } = partition.stored;
+    const segment = read.end?.segment;
+    const isCommitted = this.#options.reader === 'committed';
+    // Retention removed the segment while the read waited, so it has later records. The next fetch tells the reader of the gap.
+    const hasSkipped = fetchOffset < Math.min(log.logStartOffset, segment?.baseOffset ?? 0);
     // Retention or compaction removed the segment during the read. Without its list, aborted records would look like committed ones.
-    if (fetchOffset < log.logStartOffset || read.end?.segment.removed === true) {
+    const lacksAborted = isCommitted && (fetchOffset < log.logStartOffset || segment?.removed === true);
+    if (hasSkipped || lacksAborted) {
       releaseAll([result]);
       return resultOf(partition, nothingRead);
     }
+    if (!isCommitted) return result;
     const aborted = abortedIn(log, read, fetchOffset, offsetAfter(read));
     return { ...result, aborted };
   }
