@@ -1,7 +1,7 @@
 // The port for ranges of files. Its code loads at the first large read of stored records.
 
 import { mayUseNodeInternals } from '../../common/os/node-internals.ts';
-import type { RangeSender } from '../../common/os/range-sender.ts';
+import type { RangeSender } from '../../common/os/file-ranges/range-sender.ts';
 import type { FileRanges } from '../../common/port/file-ranges.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import type { RangeThreads } from '../os/file-ranges/range-threads.ts';

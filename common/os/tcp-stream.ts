@@ -14,7 +14,8 @@ import { mayUseNodeInternals } from './node-internals.ts';
 import { sliceBytes } from './sliced-stream.ts';
 import type { Stream, StreamHandler } from '../port/network.ts';
 import type { StreamPart } from '../port/file-ranges.ts';
-import type { RangeSend, RangeSender } from './range-sender.ts';
+import type { RangeSender } from './file-ranges/range-sender.ts';
+import { type RangeSocket, RangeWrite } from './file-ranges/range-write.ts';
 import { assert } from '../base/assert.ts';
 
 /** The part of Node's private socket handle that this folder uses. */
@@ -32,14 +33,6 @@ interface PendingWrite {
   readonly bytes: number;
   readonly done: () => void;
   finished: boolean;
-}
-
-interface RangeWrite {
-  readonly parts: readonly StreamPart[];
-  readonly bytes: number;
-  readonly done: () => void;
-  hasBegun: boolean;
-  send?: RangeSend | undefined;
 }
 
 export class TcpStream implements Stream {
@@ -94,7 +87,7 @@ export class TcpStream implements Stream {
       else this.#onEnd(undefined);
     });
     socket.on('close', () => {
-      this.#rangeWrite?.send?.abort();
+      this.#rangeWrite?.abort();
       this.#onEnd(this.#error);
       for (const write of this.#writes) this.#finish(write);
     });
@@ -144,6 +137,10 @@ export class TcpStream implements Stream {
 
   write(buffers: readonly Uint8Array[], done: () => void): void {
     assert(this.#rangeWrite === undefined, 'nothing else writes while ranges are sent');
+    this.#write(buffers, done);
+  }
+
+  #write(buffers: readonly Uint8Array[], done: () => void): void {
     let bytes = 0;
     for (const buffer of buffers) bytes += buffer.length;
     const sent = bytes > 0 && bytes <= sliceBytes ? this.#sendAtOnce(buffers) : 0;
@@ -168,30 +165,27 @@ export class TcpStream implements Stream {
 
   writeRanges(parts: readonly StreamPart[], done: () => void): void {
     assert(this.sendsFiles && this.#rangeWrite === undefined, 'the stream can send ranges now');
-    this.#rangeWrite = {
-      parts,
-      bytes: parts.reduce((sum, { length }) => sum + length, 0),
-      done,
-      hasBegun: false,
+    const socket = this.#socket;
+    const target: RangeSocket = {
+      // Once the socket is destroyed, its descriptor may belong to another client.
+      isOpen: () => !socket.destroyed && !socket.writableEnded,
+      send: (next, onEnd) => {
+        assert(target.isOpen() && this.#writes.size === 0, 'the sender gets an open and idle socket');
+        return this.#rangeSender!.send(this.#descriptor, next, onEnd);
+      },
+      write: (bytes, onEnd) => this.#write([bytes], onEnd),
     };
+    this.#rangeWrite = new RangeWrite(target, parts, (isSent) => {
+      this.#rangeWrite = undefined;
+      // The peer may have a part of a frame.
+      if (!isSent) socket.destroy();
+      this.#onSent(done);
+    });
     this.#beginRanges();
   }
 
   #beginRanges(): void {
-    const write = this.#rangeWrite;
-    if (write === undefined || write.hasBegun || this.#writes.size > 0) return;
-    write.hasBegun = true;
-    const socket = this.#socket;
-    const finish = (isSent: boolean): void => {
-      this.#rangeWrite = undefined;
-      // The peer may have a part of a frame.
-      if (!isSent) socket.destroy();
-      this.#onSent(write.done);
-    };
-    // Once the socket is destroyed, its descriptor may belong to another client.
-    if (!socket.destroyed && !socket.writableEnded)
-      write.send = this.#rangeSender!.send(this.#descriptor, write.parts, finish);
-    if (write.send === undefined) queueMicrotask(() => finish(false));
+    if (this.#writes.size === 0) this.#rangeWrite?.begin();
   }
 
   /** Passes bytes to the kernel without Node's streams, which cost as much as the system call. Returns how many it has taken. */
@@ -224,8 +218,7 @@ export class TcpStream implements Stream {
   }
 
   queuedBytes(): number {
-    const write = this.#rangeWrite;
-    return this.#bytesInSocket() + (write === undefined ? 0 : write.bytes - (write.send?.sentBytes ?? 0));
+    return this.#bytesInSocket() + (this.#rangeWrite?.queuedBytes ?? 0);
   }
 
   #bytesInSocket(): number {
@@ -264,7 +257,7 @@ export class TcpStream implements Stream {
   }
 
   destroy(): void {
-    this.#rangeWrite?.send?.abort();
+    this.#rangeWrite?.abort();
     this.#socket.destroy();
   }
 

@@ -25,7 +25,7 @@ import { bind } from './bind.ts';
 import { mayUseNodeInternals } from './node-internals.ts';
 import { SlicedStream } from './sliced-stream.ts';
 import { TcpStream, type SocketHandle } from './tcp-stream.ts';
-import type { RangeSender } from './range-sender.ts';
+import type { RangeSender } from './file-ranges/range-sender.ts';
 
 export interface TcpNetworkOptions {
   /** Size of the buffer that all idle streams share. */

@@ -8,8 +8,14 @@ export interface FileRange {
   readonly file: DiskFile;
   readonly position: number;
   readonly length: number;
-  /** If one of its pages has left the page cache, the stream closes instead of sending unverified bytes from the device. */
+  /** If one of its pages has left the page cache, the stream sends a copy instead of unverified bytes from the device. */
   readonly mustBeCached: boolean;
+  /** A page has left the page cache, and may be back unverified. Only a copy may be sent. */
+  wasEvicted: boolean;
+  /** Tells the stream that has the range. Call it before the page is loaded. */
+  onEviction: (() => void) | undefined;
+  /** Reads and verifies the whole range. Undefined if it is damaged, or cannot be read. */
+  readonly copy: () => Promise<Uint8Array | undefined>;
   /** The bytes may have changed, and must not be sent. */
   isRevoked: boolean;
   /** Closes the stream that has the range. */

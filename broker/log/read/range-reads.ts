@@ -3,7 +3,7 @@
 // - A range is verified before its response is encoded. An earlier verification is trusted for a while, if all pages are cached. A
 //   use does not renew that time.
 // - It holds a lease on its file until it is released, so retention, compaction and renamed folders do not disturb it.
-// - An eviction that revokes a range causes a pause. Otherwise slow readers could close each other's connections for ever.
+// - A range that cannot be sent from its file gives its stream a verified copy.
 // - Anything unusual gives undefined. A normal read follows, which finds and reports damage and errors of the disk.
 
 import { assert } from '../../../common/base/assert.ts';
@@ -13,6 +13,7 @@ import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { Segment } from '../segment/segment.ts';
 import { readBytesMax } from './log-reader.ts';
+import { verifiedCopy } from './range-copy.ts';
 import type { ReadRange, ReadResult } from './read-result.ts';
 import { checkBatches, headerReadBytes, runCheck } from '../../../common/protocol/stored/check-batches.ts';
 import type { TrustPorts } from '../segment/segment-ranges.ts';
@@ -25,7 +26,7 @@ export interface RangeReadsOptions extends TrustPorts {
 }
 
 type RangeRead = ReadResult | undefined;
-type InTurn = (read: () => Promise<RangeRead>) => Promise<RangeRead>;
+type InTurn = <Result>(read: () => Promise<Result>) => Promise<Result>;
 
 interface RangePlan {
   readonly log: PartitionLog;
@@ -35,7 +36,6 @@ interface RangePlan {
 }
 
 const readsAtOnceMax = 12;
-const evictionPauseMs = 60_000;
 
 const isCurrent = ({ log, segment, truncations }: RangePlan): boolean =>
   !log.closed && !segment.removed && segment.truncations === truncations;
@@ -50,7 +50,6 @@ export class RangeReads {
   readonly #inTurn: InTurn;
   readonly #headers = new Uint8Array(headerReadBytes);
   #unsent = 0;
-  #pausedUntil = -Infinity;
   /** The system has reported cached pages, so `none` means an eviction. */
   #seesCache = false;
 
@@ -60,8 +59,8 @@ export class RangeReads {
   }
 
   read(log: PartitionLog, range: ReadRange): RangeRead | Promise<RangeRead> {
-    const { port, clock, trustMs } = this.#options;
-    if (trustMs() === 0 || clock.monotonic() < this.#pausedUntil) return undefined;
+    const { port, trustMs } = this.#options;
+    if (trustMs() === 0) return undefined;
     try {
       const plan = this.#plan(log, range);
       if (plan === undefined || !port.prepare()) return undefined;
@@ -164,11 +163,20 @@ export class RangeReads {
       'a range lies within its limits',
     );
     const lease = log.context.files.lease(segment.logPath);
+    const copy = async (): Promise<Uint8Array | undefined> => {
+      const bytes = await verifiedCopy(lease.file, found, log.context.crc32c).catch(ignoreDiskError);
+      // The next fetch must find the damage.
+      if (bytes === undefined) segment.ranges.endTrust();
+      return bytes;
+    };
     const range: FileRange = {
       file: lease.file,
       position,
       length,
       mustBeCached,
+      wasEvicted: false,
+      onEviction: undefined,
+      copy: () => this.#inTurn(copy),
       isRevoked: false,
       onRevoke: undefined,
     };
@@ -176,8 +184,6 @@ export class RangeReads {
     this.#unsent++;
     const release = (): void => {
       if (segment.ranges.remove(range)) this.#unsent--;
-      const wasEvicted = range.isRevoked && isCurrent(plan);
-      if (wasEvicted) this.#pausedUntil = this.#options.clock.monotonic() + evictionPauseMs;
       try {
         lease.release();
       } catch (error) {

@@ -1,7 +1,7 @@
 // The ranges of one segment that are in unsent responses, and its trusted batches.
 //
 // Invariants:
-// - A range is revoked before its bytes change.
+// - A range is revoked before its bytes change, and is marked before a read loads one of its pages again.
 // - Trust ends with a truncation, with the open file, and when a page is missing in the page cache. It ends for the whole segment,
 //   because the kernel also loads the pages around the missing one.
 // - Each read of the file looks for missing pages first. Otherwise it would load them from the device, and hide their eviction.
@@ -58,9 +58,12 @@ export class SegmentRanges {
 
   #onEviction(port: FileRanges): void {
     this.endTrust();
-    for (const range of this.#unsent ?? [])
-      if (range.mustBeCached && port.cachedPages(range.file, range.position, range.length) !== 'all')
-        revoke(range);
+    for (const range of this.#unsent ?? []) {
+      const isWatched = range.mustBeCached && !range.wasEvicted;
+      if (!isWatched || port.cachedPages(range.file, range.position, range.length) === 'all') continue;
+      range.wasEvicted = true;
+      range.onEviction?.();
+    }
   }
 
   isTrusted(verified: VerifiedSpans): boolean {

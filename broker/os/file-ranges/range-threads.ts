@@ -6,11 +6,11 @@
 // - Only the `finish` of a job gives these up. It runs once: after the thread's last answer to that job, or after the thread's exit.
 // - An abort closes nothing. It shuts the socket down, and the thread then ends the job.
 //
-// After a failure, `prepare` is false for a while. So the retry of the client gets a normal read.
+// After a failure, the port declines its work for a while, and records are copied.
 
 import type { Worker } from 'node:worker_threads';
 import { assert } from '../../../common/base/assert.ts';
-import type { RangeSend, RangeSender } from '../../../common/os/range-sender.ts';
+import type { RangeSend, RangeSender } from '../../../common/os/file-ranges/range-sender.ts';
 import type { DiskFile } from '../../../common/port/disk.ts';
 import type {
   BatchCheck,
@@ -28,7 +28,7 @@ import {
   inBytes,
   type RangeThreadRole,
   type SendAnswer,
-  type SendJob,
+  type SenderMessage,
   type SendPiece,
 } from './thread-messages.ts';
 
@@ -41,10 +41,10 @@ export interface RangeThreadsOptions {
 
 interface PendingSend extends RangeSend {
   sentBytes: number;
-  finish(isSent: boolean): void;
+  finish(isUsable: boolean): void;
 }
 
-/** A system that refuses `sendfile` will do so again, and each attempt costs a connection. */
+/** A system that refuses `sendfile` will do so again. */
 const pausesAfterRefusal = 60;
 
 export const startRangeThread = (workerData: RangeThreadRole): Worker =>
@@ -100,7 +100,9 @@ export class RangeThreads implements RangeSender {
         this.#pause(error.message);
         // A callback may start a send in a new thread, whose descriptors must stay open.
         const ofDeadThread = [...this.#sends.values()];
-        for (const send of ofDeadThread) send.finish(false);
+        // Node delivers all messages of a thread before its exit. So a thread that never answered has sent nothing.
+        const isUsable = !this.#hasSenderAnswered;
+        for (const send of ofDeadThread) send.finish(isUsable);
       },
     });
   }
@@ -136,8 +138,9 @@ export class RangeThreads implements RangeSender {
   send(
     original: number,
     parts: readonly StreamPart[],
-    done: (isSent: boolean) => void,
+    done: (isUsable: boolean) => void,
   ): RangeSend | undefined {
+    if (performance.now() < this.#pausedUntil) return undefined;
     const calls = this.#calls;
     const socket = calls.duplicate(original);
     if (socket < 0) return void this.#pause(`dup failed with errno ${-socket}`);
@@ -154,11 +157,14 @@ export class RangeThreads implements RangeSender {
       abort: () => {
         if (this.#sends.has(id)) calls.shutDown(socket);
       },
-      finish: (isSent) => {
+      recall: () => {
+        if (this.#sends.has(id) && !this.#post(this.#sender, { recall: id }, [])) send.abort();
+      },
+      finish: (isUsable) => {
         const wasPending = this.#sends.delete(id);
         assert(wasPending, 'the descriptors of a send are closed once');
         release();
-        done(isSent);
+        done(isUsable);
       },
     };
     this.#sends.set(id, send);
@@ -170,17 +176,12 @@ export class RangeThreads implements RangeSender {
     if (answer === 'ready') return;
     const send = this.#sends.get(answer.id)!;
     send.sentBytes = answer.sentBytes;
-    if (answer.end === 'evicted') this.#pause('records left the page cache before they were sent');
     if (answer.end === 'refused') this.#pause('the system call has failed', pausesAfterRefusal);
-    if (answer.end !== undefined) send.finish(answer.end === 'sent');
+    if (answer.end !== undefined) send.finish(answer.end !== 'broken');
   }
 
   /** Returns false if no thread has got the job. */
-  #post<Answer>(
-    thread: LazyThread<Answer>,
-    job: CheckJob | SendJob | 'start',
-    moved: ArrayBuffer[],
-  ): boolean {
+  #post<Answer>(thread: LazyThread<Answer>, job: CheckJob | SenderMessage, moved: ArrayBuffer[]): boolean {
     try {
       thread.post(job, moved);
       return true;

@@ -32,10 +32,13 @@ export interface SendJob {
   readonly pieces: SendPiece[];
 }
 
-/** `broken`: the connection has failed, or the file has ended. `refused`: the system cannot send from this file. */
-export type SendEnd = 'sent' | 'broken' | 'evicted' | 'refused';
+/** `recall` is the id of a job that must stop. That job may have ended already. */
+export type SenderMessage = SendJob | 'start' | { readonly recall: number };
 
-/** Without `end`, it only reports progress. */
+/** `broken`: the connection has failed. `refused`: the system cannot send from this file. `stopped`: any other early end. */
+export type SendEnd = 'sent' | 'broken' | 'stopped' | 'refused';
+
+/** `ready` comes before the thread sends a byte. An answer without `end` only reports progress. */
 export type SendAnswer =
   | 'ready'
   | { readonly id: number; readonly sentBytes: number; readonly end?: SendEnd };

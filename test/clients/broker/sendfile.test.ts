@@ -10,6 +10,7 @@ import { nodeFfi } from '../../../common/os/node-internals.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
+import { evictFile } from '../../support/page-cache.ts';
 import { mustRun } from '../../support/process.ts';
 import { installKcat } from '../../support/programs/kcat.ts';
 import { until } from '../../support/until.ts';
@@ -21,6 +22,8 @@ import { incrementalAlterConfigsApi } from '../../../common/protocol/generated/i
 
 const onLinux = { skip: process.platform !== 'linux' && 'only Linux has this path' };
 const topics = ['a', 'b', 'c'];
+/** Only the log of this topic can be evicted. */
+const unlocked = 'd';
 /** Together they exceed the buffers of a connection. */
 const valuesOf = (topic: string): string[] =>
   Array.from({ length: 80 }, (_, at) => `${at}`.padEnd(100_000, topic));
@@ -52,7 +55,7 @@ function connect(): net.Socket {
 }
 
 /**
- * Some machines evict pages although they have free memory. The broker then closes connections and copies records. Returns false if
+ * Some machines evict pages although they have free memory. The broker then verifies again or copies records. Returns false if
  * this user may not lock so much memory.
  */
 function lockInCache(path: string): boolean {
@@ -72,7 +75,7 @@ function lockInCache(path: string): boolean {
 before(async () => {
   broker = await startCaudal();
   client = await WireClient.connect(broker.bootstrap);
-  for (const topic of topics) {
+  for (const topic of [...topics, unlocked]) {
     await client.createTopic(topic);
     for (const value of valuesOf(topic)) await client.append(topic, [record(value)]);
   }
@@ -175,6 +178,25 @@ test(
     await until('the broker has closed all descriptors', () => descriptors() <= descriptorsBefore);
   },
 );
+
+for (const finder of ['the sender', 'another read'])
+  test(`a slow reader gets its whole response after an eviction that ${finder} finds`, onLinux, async () => {
+    await untilThreadsRun();
+    client.connection.send(fetchFrame(unlocked));
+    const expected = withLength(await client.connection.nextFrame());
+    const slow = connect();
+    slow.write(fetchFrame(unlocked));
+    await new Promise((resolve) => slow.once('readable', resolve));
+    await evictFile(logOf(unlocked));
+    if (finder === 'another read') await client.fetchPartition(unlocked, { partitionMaxBytes: 16 << 20 });
+    let received = 0;
+    for await (const bytes of slow as AsyncIterable<Buffer>) {
+      assert.ok(bytes.equals(expected.subarray(received, received + bytes.length)));
+      received += bytes.length;
+      if (received === expected.length) break;
+    }
+    assert.equal(received, expected.length);
+  });
 
 async function assertFindsDamage(topic: string): Promise<void> {
   const file = openSync(logOf(topic), 'r+');

@@ -20,7 +20,8 @@ import type { DiskFile } from '../../../common/port/disk.ts';
 import type { FileRange, FileRanges } from '../../../common/port/file-ranges.ts';
 import type { Stream } from '../../../common/port/network.ts';
 import { SimDisk } from '../../sim/world/sim-disk.ts';
-import { simFileRanges } from '../../sim/world/sim-file-ranges.ts';
+import { inodeOf as simInodeOf, simFileRanges } from '../../sim/world/sim-file-ranges.ts';
+import { evictFile } from '../../support/page-cache.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import type { NetworkHarness, Peer } from './network.contract.ts';
 import { simHarness } from './sim-network-harness.ts';
@@ -32,6 +33,7 @@ interface RangeBench {
   readonly harness: NetworkHarness;
   /** So many copies of `content` exceed the buffers of a connection. */
   readonly copies: number;
+  evict(): Promise<void>;
 }
 
 const onLinux = { skip: process.platform !== 'linux' && 'only Linux has the threads' };
@@ -61,7 +63,14 @@ function real(
     file.close();
     rmSync(folder, { recursive: true });
   });
-  return { port, file, workers, harness: tcpHarness({ rangeSender: port }), copies: 40 };
+  return {
+    port,
+    file,
+    workers,
+    harness: tcpHarness({ rangeSender: port }),
+    copies: 40,
+    evict: () => evictFile(file.path),
+  };
 }
 
 function simulated(): RangeBench {
@@ -73,6 +82,7 @@ function simulated(): RangeBench {
     file,
     harness: simHarness(1, 'whole'),
     copies: 4,
+    evict: () => file.sync().then(() => assert.ok(simInodeOf(file).evict(0))),
   };
 }
 
@@ -98,9 +108,27 @@ const rangeOf = (file: DiskFile, position = 0, length = content.length): FileRan
   position,
   length,
   mustBeCached: false,
+  wasEvicted: false,
+  onEviction: undefined,
+  copy: () => Promise.resolve(undefined),
   isRevoked: false,
   onRevoke: undefined,
 });
+
+/** The copies have other bytes than the file, so a test sees which of them were sent. */
+const copied = content.map((byte) => ~byte);
+const withCopy = (file: DiskFile): FileRange => ({ ...rangeOf(file), copy: () => Promise.resolve(copied) });
+
+async function assertSendsCopies(t: TestContext, bench: RangeBench, range: FileRange): Promise<void> {
+  const { stream, peer } = await connect(t, bench);
+  const gap = Buffer.from('gap');
+  stream.writeRanges!([gap, range, gap, new Uint8Array(0), { ...range }], ignore);
+  stream.write([gap], ignore);
+  stream.end();
+  await bench.harness.until(() => peer.isEnded(), 'the end');
+  assert.ok(Buffer.concat([gap, copied, gap, copied, gap]).equals(peer.received()));
+  assert.equal(stream.queuedBytes(), 0);
+}
 
 /** Begins a large write to a peer that does not read, and waits until `queuedBytes` shows progress. */
 async function stalled(
@@ -211,7 +239,58 @@ for (const [name, open, options] of [
     await bench.harness.until(() => one.isDone() && other.isDone(), 'both callbacks');
   });
 
-  test(`${name}: the stream closes if the file ends early, or a page is not cached`, options, async (t) => {
+  test(`${name}: an evicted range is sent from its copy, and the port does not pause`, options, async (t) => {
+    const bench = open(t);
+    await bench.evict();
+    await assertSendsCopies(t, bench, { ...withCopy(bench.file), mustBeCached: true });
+    assert.equal(bench.port.prepare(), true);
+  });
+
+  test(
+    `${name}: a stalled write continues at the same byte with copies of marked ranges`,
+    options,
+    async (t) => {
+      const bench = open(t);
+      const { stream, peer } = await connect(t, bench);
+      const marked = Array.from({ length: bench.copies }, () => withCopy(bench.file));
+      const expected = Buffer.concat([...marked.map(() => copied), content]);
+      peer.pause();
+      stream.writeRanges!([...marked, withCopy(bench.file)], ignore);
+      await bench.harness.until(() => stream.queuedBytes() < expected.length, 'progress');
+      for (const range of marked) {
+        range.wasEvicted = true;
+        range.onEviction?.();
+      }
+      stream.end();
+      peer.resume();
+      await bench.harness.until(() => peer.isEnded(), 'the end');
+      const received = peer.received();
+      const firstCopied = received.findIndex((byte, at) => byte !== content[at % content.length]);
+      assert.ok(firstCopied > 0 && expected.subarray(firstCopied).equals(received.subarray(firstCopied)));
+    },
+  );
+
+  test(`${name}: a write that is closed during a copy ends after that copy`, options, async (t) => {
+    const bench = open(t);
+    const { stream, peer } = await connect(t, bench);
+    const { promise, resolve } = Promise.withResolvers<Uint8Array>();
+    const copy = t.mock.fn(() => promise);
+    let calls = 0;
+    stream.writeRanges!(
+      [{ ...rangeOf(bench.file), wasEvicted: true, copy }, rangeOf(bench.file)],
+      () => calls++,
+    );
+    await bench.harness.until(() => copy.mock.callCount() > 0, 'the copy');
+    stream.destroy();
+    await bench.harness.until(() => peer.isEnded(), 'the close');
+    assert.equal(calls, 0);
+    resolve(copied);
+    await promise;
+    await bench.harness.until(() => calls === 1, 'the callback');
+    assert.equal(peer.received().length, 0);
+  });
+
+  test(`${name}: without a copy, a short file or a missing page closes the stream`, options, async (t) => {
     const bench = open(t);
     const { file } = bench;
     for (const range of [rangeOf(file, content.length), { ...rangeOf(file, 500_000), mustBeCached: true }]) {
@@ -302,6 +381,28 @@ test('the port declines all work if its threads do not start', onLinux, async (t
       [false, 'failed', false],
     );
   }
+});
+
+test('ranges are sent from copies if the sender does not start', onLinux, async (t) => {
+  for (const start of [() => assert.fail('no thread'), () => new Worker('process.exit(3)', { eval: true })]) {
+    const bench = real(t, { start });
+    await assertSendsCopies(t, bench, withCopy(bench.file));
+  }
+});
+
+test('ranges are sent from copies if the socket gets no duplicate', onLinux, async (t) => {
+  const bench = real(t);
+  const port = bench.port as RangeThreads;
+  const send = port.send.bind(port);
+  port.send = (_, parts, done) => send(-1, parts, done);
+  await assertSendsCopies(t, bench, withCopy(bench.file));
+});
+
+test('ranges are sent from copies if the system refuses sendfile', onLinux, async (t) => {
+  const bench = real(t);
+  // A negative position gives EINVAL, like a file system without `sendfile`.
+  await assertSendsCopies(t, bench, { ...withCopy(bench.file), position: -1 });
+  assert.equal(bench.port.prepare(), false);
 });
 
 test('idle threads end, and start again for the next job', onLinux, async (t) => {

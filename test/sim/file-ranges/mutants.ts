@@ -70,6 +70,27 @@ export const mutants: readonly PlantedBug[] = [
     expects: /an unsent range has a page from the device/,
   },
   {
+    name: 'a running send is not recalled',
+    file: ranges,
+    find: 'range.onEviction?.();',
+    replace: '',
+    expects: /the stream does not hear of an eviction/,
+  },
+  {
+    name: 'the copy of a range is not verified',
+    file: 'broker/log/read/range-copy.ts',
+    find: 'checkBatches(check,',
+    replace: 'checkBatches({ ...check, isTrusted: true },',
+    expects: /a damaged copy is served/,
+  },
+  {
+    name: 'trust survives a failed copy',
+    file: reads,
+    find: 'if (bytes === undefined) segment.ranges.endTrust();',
+    replace: '',
+    expects: /a damaged batch is served/,
+  },
+  {
     name: 'a range is not verified',
     file: 'common/protocol/stored/check-batches.ts',
     find: '!isTrusted && crc32c(',

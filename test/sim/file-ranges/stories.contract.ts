@@ -139,10 +139,25 @@ export const stories: Readonly<Record<string, (world: SimWorld) => Promise<void>
   async 'another read of the broker does not hide an eviction'(world) {
     const fixture = await RangeFixture.filled(world);
     const { range } = (await fixture.read()).inFile!;
+    let isTold = false;
+    range.onEviction = () => (isTold = true);
     fixture.damageAndEvict(damagedByte);
     await fixture.stored.cold({ offset: 0 });
     await assertStopsAtDamage(fixture);
-    assert.ok(range.isRevoked, 'an unsent range has a page from the device');
+    assert.ok(readRange(range) === undefined, 'an unsent range has a page from the device');
+    assert.ok(isTold, 'the stream does not hear of an eviction');
+  },
+  async 'an evicted range has a copy, unless it is damaged'(world) {
+    const fixture = await RangeFixture.filled(world);
+    const { range } = (await fixture.read({ offset: 1 })).inFile!;
+    const expected = readRange(range);
+    assert.ok(fixture.inode.evict(damagedByte));
+    assert.equal(await fixture.pathOf(), 'sendfile');
+    assert.deepEqual([range.isRevoked, await range.copy()], [false, expected]);
+    assert.equal(await fixture.pathOf(), 'sendfile_trusted');
+    fixture.stored.flip(0, damagedByte, 0);
+    assert.ok((await range.copy()) === undefined, 'a damaged copy is served');
+    await assertStopsAtDamage(fixture);
   },
   async 'trust ends when the file is closed'(world) {
     const fixture = await RangeFixture.filled(world);
@@ -181,14 +196,12 @@ export const stories: Readonly<Record<string, (world: SimWorld) => Promise<void>
     fixture.trustMs = 0;
     assert.equal(await fixture.pathOf(), 'copy');
   },
-  async 'records are copied for a minute after an eviction has revoked a range'(world) {
+  async 'an eviction from an unsent range causes no pause'(world) {
     const fixture = await RangeFixture.filled(world);
     const slow = await fixture.read();
     assert.ok(fixture.inode.evict(0));
     assert.equal(await fixture.pathOf(), 'sendfile');
     releaseRead(slow);
-    assert.equal(await fixture.pathOf(), 'copy');
-    await world.sleep(61_000);
     assert.equal(await fixture.pathOf(), 'sendfile_trusted');
   },
   async 'the eviction of a whole range is not taken for a system that hides its page cache'(world) {

@@ -28,9 +28,16 @@ function bytesOf(inode: SimInode, position: number, length: number): Uint8Array 
   return bytes.subarray(0, inode.read(bytes, position));
 }
 
-/** Returns what `sendfile` would send now, or undefined if the send fails. */
-export function readRange({ file, position, length, mustBeCached }: FileRange): Uint8Array | undefined {
+/** Returns what `sendfile` would send now, or undefined if the range needs a copy. */
+export function readRange({
+  file,
+  position,
+  length,
+  mustBeCached,
+  wasEvicted,
+}: FileRange): Uint8Array | undefined {
   const inode = inodeOf(file);
+  if (wasEvicted) return undefined;
   if (mustBeCached && inode.cachedPages(position, length) !== 'all') return undefined;
   return position + length > inode.size ? undefined : bytesOf(inode, position, length);
 }

@@ -146,10 +146,16 @@ export class SimStream implements Stream {
       this.#finish({ done: part });
       return next();
     }
-    this.#lateBytes -= part.length;
-    const bytes = part instanceof Uint8Array ? part : this.#destroyed ? undefined : readRange(part);
-    if (bytes === undefined) this.destroy();
-    this.#enqueue(bytes === undefined ? [] : [bytes], next);
+    const send = (bytes: Uint8Array | undefined): void => {
+      this.#lateBytes -= part.length;
+      if (bytes === undefined) this.destroy();
+      this.#enqueue(bytes === undefined ? [] : [bytes], next);
+    };
+    if (part instanceof Uint8Array) return send(part);
+    if (this.#destroyed) return send(undefined);
+    const cached = readRange(part);
+    if (cached === undefined) void part.copy().then(send);
+    else send(cached);
   }
 
   #enqueue(buffers: readonly Uint8Array[], done: () => void): void {
