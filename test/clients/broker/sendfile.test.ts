@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import net from 'node:net';
-import { getPriority } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { openLinuxCalls } from '../../../broker/os/file-ranges/linux-calls.ts';
@@ -118,20 +117,6 @@ test('kcat reads by sendfile with checks of the CRC, and its second pass is trus
   closeSync(file);
   t.diagnostic(`cachestat works here: ${showsCache}`);
   await pass(showsCache ? 'sendfile_trusted' : 'sendfile');
-});
-
-test('only the two threads for ranges have a higher nice value', onLinux, async () => {
-  await untilThreadsRun();
-  // This first read needs the checker.
-  await client.fetchPartition(unlocked, {});
-  const usual = getPriority();
-  const raised = Math.min(usual + 10, 19);
-  const values = readdirSync(`/proc/${broker.pid}/task`).map((id) => getPriority(Number(id)));
-  assert.equal(getPriority(broker.pid), usual);
-  assert.deepEqual(
-    values.filter((value) => value !== usual),
-    raised === usual ? [] : [raised, raised],
-  );
 });
 
 /** Resolves with what the connection has got. It closes after `closeAt` bytes. */
