@@ -22,6 +22,8 @@ export const unsyncedReplay: Experiment = {
       unit: 'x',
       metric: 'p99, compared with no load in the same run',
       target: { ratio: 'at most', value: Infinity, absoluteAtMost: 2 },
+      limit:
+        'The readers and the sending thread fill both cores, and a response with ranges is outside of the budget for long work. That is the likely cause, which no profile has confirmed. A lower priority for the threads slowed the readers, and showed no gain in this figure.',
     },
     { key: 'unsyncedReplayQuiet', row, unit: 'ms', metric: 'p99 without the load' },
     { key: 'unsyncedReplayRate', row, unit: 'MB/s', metric: 'rate of the load' },

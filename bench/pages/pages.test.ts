@@ -50,8 +50,9 @@ test('some page links to each row of the benchmark', async () => {
 
 test('a new figure makes the files stale that show it, and no others', async () => {
   const pages = ['docs/operate/performance.md', 'docs/internals/benchmarks.md'];
-  assert.deepEqual(await staleFiles(await afterRun('durableBatched', run(33, 77))), ['README.md', ...pages]);
+  assert.deepEqual(await staleFiles(await afterRun('durableAloneP50', run(77, 33))), ['README.md', ...pages]);
   assert.deepEqual(await staleFiles(await afterRun('leaderKilled', run(7777, 3333))), [
+    'README.md',
     ...pages,
     'docs/images/performance-pauses.svg',
   ]);
@@ -73,16 +74,22 @@ test('the pages are refused when a lead that they state is gone', async () => {
 });
 
 test('the README is refused with two processors, a cold JVM or an unclear lead', async () => {
-  await assert.rejects(generatedFiles(await afterRun('durableBatched', {}, { processor: 'other' })), {
-    message: /ROWS=11,10,14,15`: they come from .* and other$/,
+  await assert.rejects(generatedFiles(await afterRun('durableAloneP50', {}, { processor: 'other' })), {
+    message: /ROWS=122,14,121,11,34`: they come from .* and other$/,
   });
   const kept = (await readKept(committedSides))!;
   for (const result of kept.results) Reflect.deleteProperty(result, 'warmUpRuns');
-  await assert.rejects(generatedFiles(kept), /durableBatched had no full warm-up/);
+  await assert.rejects(generatedFiles(kept), /durableAloneP50 had no full warm-up/);
   await assert.rejects(
-    generatedFiles(await afterRun('durableBatched', { ratio: { min: 0.9, median: 4, max: 5 } })),
-    { message: /: durableBatched has no clear lead$/ },
+    generatedFiles(await afterRun('durableAloneP50', { ratio: { min: 0.2, median: 0.3, max: 1.1 } })),
+    { message: /: durableAloneP50 has no clear lead$/ },
   );
+});
+
+test('the README is refused when one of its lines is from another run', async () => {
+  await assert.rejects(generatedFiles(await afterRun('leaderKilled', {}, { runStartedAt: 'later' })), {
+    message: /: they are not from one run$/,
+  });
 });
 
 test('a line from another processor gets a table of its own', async () => {

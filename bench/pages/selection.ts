@@ -54,10 +54,12 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
   reads: [
     { key: 'fetchLarge', text: 'One consumer reads stored records, in responses of 8 MB' },
     { key: 'fetchLargeCpu', text: 'CPU time of the broker for these reads' },
+    { key: 'firstReadCpu', text: 'CPU time of the broker for the first read of old records' },
     { key: 'fetchShared', text: 'Ten consumers together read the same records, in responses of 8 MB' },
     { key: 'fetchSmall', text: 'One consumer reads in responses of 64 KB' },
   ],
   acknowledgements: [
+    { key: 'durableAloneP50', text: 'Median time of one write to one broker, both sync to disk' },
     {
       key: 'asItComesP50',
       text: 'Median time of one write to one broker, default settings (only Caudal syncs to disk)',
@@ -69,6 +71,7 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'replicatedDurableAloneP99', text: 'The 99th percentile of those writes to three replicas' },
   ],
   neighbours: [
+    { key: 'unsyncedReplayP99', text: 'Slowest writes beside four readers, neither syncs to disk' },
     { key: 'besideReplayP99', text: 'Slowest writes beside four readers of old records' },
     { key: 'besideReplayRate', text: 'The rate of those four readers together' },
     { key: 'besideCompactionP99', text: 'Slowest writes beside a compaction' },
@@ -146,12 +149,29 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
   ],
 };
 
-/** The table of the README. Each line has one broker: on two cores, the JVMs of three brokers can gain even after a full warm-up. */
-export const headlines: readonly Line[] = [
+export interface Headline extends Line {
+  /** A timeout decides Kafka's figure, so it needs no full warm-up. */
+  readonly isTimeout?: boolean;
+  /** The goal is to match Kafka, so the line needs no clear lead. */
+  readonly mayBeLevel?: boolean;
+}
+
+/** The table of the README. Only the failover has three brokers: on two cores, their JVMs can gain even after a full warm-up. */
+export const headlines: readonly Headline[] = [
+  { key: 'writeCpu', text: 'CPU time for writes in batches of 16 KB (only Caudal syncs to disk)' },
+  {
+    key: 'fetchLargeCpu',
+    text: 'CPU time for repeated reads, in responses of 8 MB, without TLS',
+    mayBeLevel: true,
+  },
+  { key: 'writeRss', text: "Memory after the writes (Kafka's heap: 1 GB)" },
+  { key: 'durableAloneP50', text: 'Median time of one write, both sync to disk' },
   { key: 'asItComesP50', text: 'Median time of one write, default settings (only Caudal syncs to disk)' },
-  { key: 'durableBatched', text: 'Writes in batches of 16 KB, both sync to disk' },
-  { key: 'fetchLarge', text: 'Reads of stored records, in responses of 8 MB' },
-  { key: 'fetchSmall', text: 'Reads of stored records, in responses of 64 KB' },
+  {
+    key: 'leaderKilled',
+    text: "Pause of writes after `kill -9` of the leader's process, three brokers",
+    isTimeout: true,
+  },
 ];
 
 export interface KafkaLead extends Line {
@@ -162,21 +182,26 @@ export interface KafkaLead extends Line {
 /** The list "Where Kafka is faster". It must have one figure of each row in which the other product leads, and no other. */
 export const kafkaLeads: readonly KafkaLead[] = [
   {
-    key: 'fetchLarge',
-    text: 'Large reads of stored records',
+    key: 'fetchShared',
+    text: 'Large reads of stored records by ten consumers',
     reason:
-      'Kafka sends the bytes without reading them. Caudal verifies each checksum first, unless it has done so lately.',
+      'Caudal sends from one thread, and Kafka from several. Caudal also checks that the pages are still in memory.',
   },
   {
     key: 'coreReads',
     text: 'Reads for each core',
-    reason: 'The cause is the same: Caudal reads and verifies the bytes that it has not verified lately.',
+    reason: 'This figure is from a build without `sendfile`, which read and verified each byte that it sent.',
   },
   {
     key: 'coreWritesRate',
     text: 'The rate of writes to one broker on one core, with default settings',
     reason:
       'Caudal leaves half of its core idle, most likely because it waits for the disk. It needs less CPU time for each byte, as [the table for one core](#how-much-does-one-core-move) shows.',
+  },
+  {
+    key: 'writeRate',
+    text: 'The rate of writes in batches of 16 KB, with default settings',
+    reason: 'Only Caudal waits for the disk, to which it writes batches of this size twice.',
   },
   {
     key: 'asItComesP50',
@@ -196,10 +221,10 @@ export const kafkaLeads: readonly KafkaLead[] = [
     reason: 'The producers of Caudal write more there, and are delayed far less.',
   },
   {
-    key: 'besideReplayP99',
-    text: 'The slowest writes beside readers of old records',
+    key: 'unsyncedReplayP99',
+    text: 'The slowest writes beside readers of old records, when neither syncs to disk',
     reason:
-      'Only Caudal waits for the disk, and its readers need more CPU time, because it verifies what they read.',
+      'One event loop serves readers and producers, and shares two cores with the threads that send. The cause is not profiled.',
   },
   {
     key: 'besideCompactionP99',
@@ -259,8 +284,7 @@ export const citedLeads: readonly { key: string; leader: Leader; page: string }[
   { key: 'clusterIdleRss', leader: 'ours', page: 'README.md ("little memory")' },
   { key: 'coreWritesRate', leader: 'theirs', page: 'README.md ("either can lead")' },
   { key: 'perfDefault', leader: 'ours', page: 'README.md ("either can lead")' },
-  { key: 'besideReplayP99', leader: 'theirs', page: 'README.md ("delay its producers less")' },
-  { key: 'fetchLarge', leader: 'theirs', page: 'docs/internals/storage.md ("faster")' },
+  { key: 'unsyncedReplayP99', leader: 'theirs', page: 'README.md ("delay its producers less")' },
   { key: 'oldConsumer', leader: 'theirs', page: 'docs/develop/clients.md ("faster")' },
 ];
 

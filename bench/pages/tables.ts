@@ -2,7 +2,7 @@
 import { amountsOf, factorOf, leaderOf, leadOf, markdownTable, processorOf } from '../figures.ts';
 import type { ExperimentResult, MeasureResult } from '../pair-runner.ts';
 import { anchorOf, isCompared } from '../report.ts';
-import type { KafkaLead, Line } from './selection.ts';
+import type { Headline, KafkaLead, Line } from './selection.ts';
 
 export interface Figure {
   readonly experiment: ExperimentResult;
@@ -70,15 +70,17 @@ export const leadList = (figures: Figures, leads: readonly KafkaLead[]): string 
     .join('\n');
 
 /** The table of the README has no room for conditions. So this throws unless its lines need none, and Kafka leads in one of them. */
-export function headlineTable(figures: Figures, lines: readonly Line[]): string {
+export function headlineTable(figures: Figures, lines: readonly Headline[]): string {
   const own = withFigures(figures, lines);
   const processors = [...new Set(own.map(({ experiment }) => processorOf(experiment)))];
+  const runs = new Set(own.map(({ experiment }) => experiment.runStartedAt));
   const problems = [
+    (runs.size > 1 || runs.has(undefined)) && 'they are not from one run',
     processors.length > 1 && `they come from ${processors.join(' and ')}`,
     own.every(({ result }) => leaderOf(result) !== 'theirs') && 'Kafka leads in none of them',
-    ...own.flatMap(({ key, experiment, result }) => [
-      experiment.warmUpRuns === undefined && `${key} had no full warm-up`,
-      leaderOf(result) === 'neither' && `${key} has no clear lead`,
+    ...own.flatMap(({ key, experiment, result, isTimeout = false, mayBeLevel = false }) => [
+      experiment.warmUpRuns === undefined && !isTimeout && `${key} had no full warm-up`,
+      leaderOf(result) === 'neither' && !mayBeLevel && `${key} has no clear lead`,
     ]),
   ].filter((problem) => problem !== false);
   if (problems.length > 0) {
@@ -87,8 +89,9 @@ export function headlineTable(figures: Figures, lines: readonly Line[]): string 
   }
   const rows = own.map(({ text, result }) => {
     const { theirs, ours } = amountsOf(result);
+    if (leaderOf(result) === 'neither') return [text, theirs!, ours];
     return leaderOf(result) === 'ours' ? [text, theirs!, `**${ours}**`] : [text, `**${theirs}**`, ours];
   });
-  const intro = `One broker and its client shared two cores (${processors[0]}), and Kafka's JVM had warmed up. The better figure is bold.`;
+  const intro = `All lines are from one run, in which brokers and clients shared two cores (${processors[0]}). Kafka's JVM had a full warm-up, except for the\nfailover, where Kafka waits for a timeout. A clear lead is bold.`;
   return `${intro}\n\n${markdownTable(['Test', 'Apache Kafka', 'Caudal'], rows)}`;
 }

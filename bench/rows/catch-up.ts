@@ -66,7 +66,7 @@ const onIdleCluster: Experiment = {
       metric: 'speed of the copy without producers',
       target: { ratio: 'at least', value: 1 },
       limit:
-        'The copy of Caudal is on the disk before the replica joins the ISR, and that of Kafka only in the page cache. The last checkpoints take up to a quarter of the time. The leader also reads and verifies each batch, where Kafka uses sendfile. In a profile, half of the CPU time goes to reads and writes of files and sockets in the kernel, and a tenth to checksums.',
+        'The copy of Caudal is on the disk before the replica joins the ISR, and that of Kafka only in the page cache. The last checkpoints take up to a quarter of the time. The leader also reads and verifies each old batch, which Kafka does not. In a profile, half of the CPU time goes to reads and writes of files and sockets in the kernel, and a tenth to checksums.',
     },
   ],
   async run(side, { bytesMax }) {

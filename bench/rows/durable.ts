@@ -15,7 +15,7 @@ export const durable: readonly Experiment[] = [
         unit: 'MB/s',
         metric: 'rate',
         target: { ratio: 'at least', value: 10 },
-        limit: 'The disk. Each byte is written twice, to the write-ahead log and to a segment.',
+        limit: 'The disk. By default, each byte is written twice, to the write-ahead log and to a segment.',
       },
       { key: 'durableBatchedP50', row: 10, unit: 'us', metric: 'p50' },
     ],

@@ -73,7 +73,7 @@ export function fetchExperiment(options: FetchExperiment): Experiment {
 }
 
 const verifiedReads =
-  'Kafka sends from the page cache without reading the bytes. Caudal verifies them, so it copies them twice.';
+  'Both products use sendfile. For each range, Caudal also reads a few headers, asks the kernel if the pages are still in memory, and passes the range to its one sending thread. The shares of these steps are not profiled.';
 
 export const fetch: readonly Experiment[] = [
   fetchExperiment({

@@ -65,7 +65,7 @@ async function warmCopier(side: Side, backlog: Backlog, share: number): Promise<
 }
 
 const diskWrites =
-  'The disk limits the copy: it writes about 300 MB/s, and Caudal writes each byte twice, to the write-ahead log and to a segment. Kafka does not sync.' +
+  'The disk limits the copy: it writes about 300 MB/s, and by default Caudal writes each byte twice, to the write-ahead log and to a segment. Kafka does not sync.' +
   ' From a Caudal source, `flush.mode=replicated` makes the copy about twice as fast. A four times larger queue for the disk gains nothing.';
 
 const copy = withOneSource({
