@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { LogFixture, timedBatch } from '../../../test/sim/log/log-fixture.ts';
+import { batchOf, record } from '../../../test/support/wire/batch.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
@@ -136,6 +137,37 @@ test('a flipped bit never returns damaged records, skips records or blocks the r
       }
     }
   }
+});
+
+// Each batch has four offsets. The flip lowers the base offset or the last offset of the batch at offset 12.
+for (const [field, at, bit] of [
+  ['base offset', 7, 3],
+  ['last offset', 26, 1],
+] as const)
+  for (const valueBytes of [10, 10_000])
+    for (const place of ['middle', 'end'])
+      test(`a lowered ${field} is not taken for a gap (values of ${valueBytes} bytes, ${place} of a segment)`, async () => {
+        const fixture = new LogFixture({ cleanupPolicy: ['compact'] });
+        const batch = batchOf(Array.from({ length: 4 }, () => record('v'.repeat(valueBytes))));
+        for (let count = 0; count < 6; count++) {
+          if (count === 4 && place === 'end') fixture.log.roll();
+          fixture.append(batch.slice());
+        }
+        fixture.flip(0, 3 * batch.length + at, bit);
+        for (const offset of [12, 13, 14, 15])
+          await assert.rejects(fixture.cold({ offset, maxBytes: 1 }), CorruptLogError, `offset ${offset}`);
+      });
+
+test('a read passes a real gap after a batch that is larger than the read size', async () => {
+  const fixture = new LogFixture({ cleanupPolicy: ['compact'] });
+  const { length } = fixture.append(batchOf([record('v'.repeat(40_000))]));
+  fixture.append(timedBatch([1]));
+  // The second batch moves from offset 1 to 5.
+  fixture.flip(0, length + 7, 2);
+  fixture.log.active.nextOffset = 6;
+  await fixture.log.active.rebuildIndexes(0);
+  const read = await fixture.cold({ offset: 1, limitOffset: 6, maxBytes: 1 });
+  assert.equal(read.bytes, fixture.log.size - length);
 });
 
 test('a missing or empty segment is reported as damage and not skipped', async () => {

@@ -21,6 +21,7 @@ import {
 import { CorruptLogError } from '../corrupt-log.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import { scanBatches, type ScanOptions } from '../segment/batch-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { type FilePlace, overlapping, type ReadRange, type ReadResult } from './read-result.ts';
 
@@ -170,13 +171,12 @@ function soundEnd(bytes: Uint8Array, to: number, segment: Segment, room: number)
   return to;
 }
 
-/**
- * Checks a gap at `offset` after skipped batches. The gap is real only if the offsets of the skipped batches are correct, so their
- * checksums are verified.
- */
-function holeIsReal(bytes: Uint8Array, start: number, offset: number, crc32c: Crc32c): boolean {
-  if (start === 0 || batchBaseOffset(bytes, start) <= offset) return true;
-  return verified(bytes, { start: 0, end: start }, crc32c).end === start;
+/** True if the checksums of these batches match, and their offsets ascend. */
+async function areIntact(batches: ScanOptions): Promise<boolean> {
+  const scan = scanBatches(batches);
+  let step = await scan.next();
+  while (step.done !== true) step = await scan.next();
+  return step.value.kind === 'end';
 }
 
 /**
@@ -193,6 +193,11 @@ function confirmedEnd(bytes: Uint8Array, end: number, offset: number, room: numb
   return confirmed;
 }
 
+/** True if a read cannot begin with the batch at `at`. */
+const exceeds = (bytes: Uint8Array, at: number, range: ReadRange): boolean =>
+  batchLastOffset(bytes, at) >= range.limitOffset ||
+  (batchBytes(bytes, at) > range.maxBytes && !range.minOneBatch);
+
 async function readSegment(
   segment: Segment,
   log: PartitionLog,
@@ -204,6 +209,7 @@ async function readSegment(
   // Deleted concurrently: the file was renamed.
   if (segment.removed || log.closed) return undefined;
   let position = indexes.offsets.lookup(Math.max(0, range.offset - segment.baseOffset));
+  const before = indexes.offsets.lookup(range.offset - 1 - segment.baseOffset);
   let want = Math.max(Math.min(range.maxBytes, readBytesMax), readBytesMin);
   const { truncations } = segment;
   const lease = log.context.files.lease(segment.logPath);
@@ -222,9 +228,24 @@ async function readSegment(
         const selected = selectBatches(chunk.bytes, 0, sound, range);
         const span = verified(chunk.bytes, selected, crc32c);
         const end = confirmedEnd(chunk.bytes.subarray(0, have), span.end, range.offset, room);
+        const afterSkipped = span.start === room ? segment.nextOffset : range.offset;
+        const firstOffset = end > span.start ? batchBaseOffset(chunk.bytes, span.start) : afterSkipped;
+        // A damaged header can hide the requested batch. So a gap is real only if the batches before it are intact.
+        if (firstOffset > range.offset) {
+          const isReal =
+            position === before && span.start <= have
+              ? verified(chunk.bytes, { start: 0, end: span.start }, crc32c).end === span.start
+              : await areIntact({ file: lease.file, from: before, to: position + span.start, crc32c });
+          if (segment.truncations !== truncations)
+            return await readSegment(segment, log, range, dependencies);
+          if (!isReal)
+            throw new CorruptLogError(
+              segment.logPath,
+              before,
+              'offsets descend, or a checksum does not match',
+            );
+        }
         if (end > span.start) {
-          if (!holeIsReal(chunk.bytes, span.start, range.offset, crc32c))
-            throw new CorruptLogError(segment.logPath, position, 'a checksum does not match');
           keep = true;
           const parts = [chunk.bytes.subarray(span.start, end)];
           const place = { segment, position: position + end, truncations };
@@ -236,12 +257,8 @@ async function readSegment(
         if (sound < have && span.start >= sound)
           throw new CorruptLogError(segment.logPath, position + sound, 'no batch that belongs here');
         if (span.start + batchHeaderBytes <= have) {
-          const length = batchBytes(chunk.bytes, span.start);
-          const refused =
-            batchLastOffset(chunk.bytes, span.start) >= range.limitOffset ||
-            (length > range.maxBytes && !range.minOneBatch);
-          if (refused) return nothingRead;
-          want = Math.max(length + batchHeaderBytes, readBytesMin);
+          if (exceeds(chunk.bytes, span.start, range)) return nothingRead;
+          want = Math.max(batchBytes(chunk.bytes, span.start) + batchHeaderBytes, readBytesMin);
         }
         position += span.start;
       } finally {

@@ -177,7 +177,8 @@ export class SequentialReads {
     const read = await readWholeBatches(log, { ...place, offset: block.baseOffset }, size, this.#options);
     if (read === undefined) return;
     const { chunk, end, nextOffset } = read;
-    const isNext = batchBaseOffset(chunk.bytes, 0) === block.baseOffset || isCompacted(log.config);
+    const gap = batchBaseOffset(chunk.bytes, 0) - block.baseOffset;
+    const isNext = gap === 0 || (gap > 0 && isCompacted(log.config));
     if (!isNext || this.#find(log, block.baseOffset) !== block) return chunk.release();
     block.content = { chunk, end, nextOffset, resumeAt: 0, resumeOffset: block.baseOffset };
     this.#bytes += chunk.bytes.length;

@@ -244,6 +244,18 @@ export const stories: Readonly<Record<string, (world: SimWorld) => Promise<void>
     const [result] = await fetching;
     assert.deepEqual([result!.fault, result!.logStartOffset, result!.read.bytes], [undefined, 10, 0]);
   },
+  async 'a lowered base offset is found at the start of a read'(world) {
+    for (const cleanupPolicy of [['delete'], ['compact']] as const) {
+      const fixture = await RangeFixture.filled(world, storageLimits.sequentialReads);
+      const { log } = fixture;
+      const length = log.size / 10;
+      log.config = { ...log.config, cleanupPolicy };
+      await fixture.pathOf({ offset: 5, maxBytes: length, fileRangeBelow: 0 });
+      // The batch at offset 6 claims offset 2.
+      fixture.stored.flip(0, 6 * length + 7, 2);
+      await assert.rejects(fixture.read({ offset: 6 }), CorruptLogError);
+    }
+  },
   async 'a damaged base offset is found in a batch at the end of a read'(world) {
     for (const limits of [undefined, { ...storageLimits.sequentialReads, blockBytesMin: 1 }]) {
       const fixture = await RangeFixture.filled(world, limits);
