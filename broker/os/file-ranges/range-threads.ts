@@ -98,11 +98,9 @@ export class RangeThreads implements RangeSender {
       onMessage: (answer) => this.#onSendAnswer(answer),
       onDeath: (error) => {
         this.#pause(error.message);
-        // A callback may start a send in a new thread, whose descriptors must stay open.
-        const ofDeadThread = [...this.#sends.values()];
         // Node delivers all messages of a thread before its exit. So a thread that never answered has sent nothing.
         const isUsable = !this.#hasSenderAnswered;
-        for (const send of ofDeadThread) send.finish(isUsable);
+        for (const send of this.#sends.values()) send.finish(isUsable);
       },
     });
   }

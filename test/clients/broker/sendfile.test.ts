@@ -1,10 +1,10 @@
 // Tests that a real broker sends stored records by sendfile: intact, and only to the client that has asked for them.
 
 import assert from 'node:assert/strict';
-import { closeSync, fstatSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readdirSync, readFileSync, statSync, writeSync } from 'node:fs';
 import net from 'node:net';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, before, test, type TestContext } from 'node:test';
 import { openLinuxCalls } from '../../../broker/os/file-ranges/linux-calls.ts';
 import { nodeFfi } from '../../../common/os/node-internals.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -22,8 +22,6 @@ import { incrementalAlterConfigsApi } from '../../../common/protocol/generated/i
 
 const onLinux = { skip: process.platform !== 'linux' && 'only Linux has this path' };
 const topics = ['a', 'b', 'c'];
-/** Only the log of this topic can be evicted. */
-const unlocked = 'd';
 /** Together they exceed the buffers of a connection. */
 const valuesOf = (topic: string): string[] =>
   Array.from({ length: 80 }, (_, at) => `${at}`.padEnd(100_000, topic));
@@ -54,14 +52,12 @@ function connect(): net.Socket {
   return net.connect({ host: '127.0.0.1', port: Number(broker.bootstrap.split(':')[1]) });
 }
 
-/**
- * Some machines evict pages although they have free memory. The broker then verifies again or copies records. Returns false if
- * this user may not lock so much memory.
- */
-function lockInCache(path: string): boolean {
+/** Keeps the file in the page cache until the end of the test. One log fits the usual limit of 8 MiB. */
+function lockInCache(t: TestContext, path: string): void {
   const libc = nodeFfi()!.dlopen(null, {
     mmap: { arguments: ['int64', 'int64', 'int32', 'int32', 'int32', 'int64'], return: 'int64' },
     mlock: { arguments: ['int64', 'int64'], return: 'int32' },
+    munmap: { arguments: ['int64', 'int64'], return: 'int32' },
   }).functions;
   const PROT_READ = 1;
   const MAP_SHARED = 1;
@@ -69,22 +65,19 @@ function lockInCache(path: string): boolean {
   const { size } = fstatSync(file, { bigint: true });
   const address = libc.mmap(0n, size, PROT_READ, MAP_SHARED, file, 0n);
   closeSync(file);
-  return libc.mlock(address, size) === 0;
+  t.after(() => libc.munmap(address, size));
+  assert.equal(libc.mlock(address, size), 0, 'this test needs `ulimit -l 8192`');
 }
 
 before(async () => {
   broker = await startCaudal();
   client = await WireClient.connect(broker.bootstrap);
-  for (const topic of [...topics, unlocked]) {
+  for (const topic of topics) {
     await client.createTopic(topic);
     for (const value of valuesOf(topic)) await client.append(topic, [record(value)]);
   }
   await client.close();
   await broker.stop();
-  if (process.platform === 'linux' && !topics.map(logOf).every(lockInCache))
-    console.warn(
-      'The logs are not locked in memory, so an eviction can fail these tests. Raise `ulimit -l`.',
-    );
   await broker.start();
   client = await WireClient.connect(broker.bootstrap);
 });
@@ -95,6 +88,8 @@ after(async () => {
 
 test('kcat reads by sendfile with checks of the CRC, and its second pass is trusted', onLinux, async (t) => {
   await installKcat();
+  // Some kernels evict pages although they have free memory, and an eviction rightly ends the trust.
+  lockInCache(t, logOf('a'));
   await untilThreadsRun();
   const pass = async (path: string): Promise<void> => {
     const earlier = await sentBytes(path);
@@ -159,22 +154,28 @@ test(
       assert.ok(log.equals(response.subarray(-log.length)), `the response ends with the log of ${topic}`);
       expected.push(response);
     }
-    const copied = await sentBytes('copy');
+    const goal = (await sentBytes('sendfile.*')) + 3_000 * statSync(logOf('a')).size;
     const descriptors = (): number => readdirSync(`/proc/${broker.pid}/fd`).length;
     const descriptorsBefore = descriptors();
     let next = 0;
+    const connectOnce = async (): Promise<void> => {
+      const number = next++;
+      const topic = topics[number % 3]!;
+      const response = expected[number % 3]!;
+      const closeAt = number % 100 === 0 ? response.length : 1 + (number % 7) * 40_000;
+      if (number % 500 === 250) await evictFile(logOf(topic));
+      assert.equal(await fetchAndClose(topic, response, closeAt, number % 2 === 0), 'its bytes');
+    };
     const connectInTurn = async (): Promise<void> => {
-      for (let number = next++; number < 3_000; number = next++) {
-        const response = expected[number % 3]!;
-        const closeAt = number % 100 === 0 ? response.length : 1 + (number % 7) * 40_000;
-        assert.equal(
-          await fetchAndClose(topics[number % 3]!, response, closeAt, number % 2 === 0),
-          'its bytes',
-        );
-      }
+      for (let count = 0; count < 3_000 / 24; count++) await connectOnce();
     };
     await Promise.all(Array.from({ length: 24 }, connectInTurn));
-    assert.equal(await sentBytes('copy'), copied);
+    // A response is copied if a page is evicted during its verification. Its connection does not count.
+    while ((await sentBytes('sendfile.*')) < goal) {
+      assert.ok(next < 3_300, 'more responses are copied than evictions can explain');
+      await connectOnce();
+    }
+    assert.doesNotMatch(readFileSync(broker.logFile, 'utf8'), /sendfile is paused/);
     await until('the broker has closed all descriptors', () => descriptors() <= descriptorsBefore);
   },
 );
@@ -182,13 +183,13 @@ test(
 for (const finder of ['the sender', 'another read'])
   test(`a slow reader gets its whole response after an eviction that ${finder} finds`, onLinux, async () => {
     await untilThreadsRun();
-    client.connection.send(fetchFrame(unlocked));
+    client.connection.send(fetchFrame('a'));
     const expected = withLength(await client.connection.nextFrame());
     const slow = connect();
-    slow.write(fetchFrame(unlocked));
+    slow.write(fetchFrame('a'));
     await new Promise((resolve) => slow.once('readable', resolve));
-    await evictFile(logOf(unlocked));
-    if (finder === 'another read') await client.fetchPartition(unlocked, { partitionMaxBytes: 16 << 20 });
+    await evictFile(logOf('a'));
+    if (finder === 'another read') await client.fetchPartition('a', { partitionMaxBytes: 16 << 20 });
     let received = 0;
     for await (const bytes of slow as AsyncIterable<Buffer>) {
       assert.ok(bytes.equals(expected.subarray(received, received + bytes.length)));
