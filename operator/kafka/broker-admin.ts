@@ -23,7 +23,7 @@ import {
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { Connection, type ConnectionOptions } from '../../client/connection.ts';
 import { ApiError } from '../../client/errors.ts';
-import { describeFeatures, featureLevelsOf, setFeatureLevel } from '../../client/admin/features.ts';
+import { featureLevelsOf, setFeatureLevel } from '../../client/admin/features.ts';
 import { describeKeptRecordsApi } from '../../common/protocol/generated/describe-kept-records.ts';
 import { describeLogDirsApi } from '../../common/protocol/generated/describe-log-dirs.ts';
 import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
@@ -83,7 +83,7 @@ const settingOf = ({
 const urlOf = ({ host, adminPort: port, usesTls }: BrokerAddress): string =>
   `${usesTls ? 'https' : 'http'}://${addressOf({ host, port })}`;
 
-const asCluster = (connection: Connection): Parameters<typeof describeFeatures>[0] => ({
+const asCluster = (connection: Connection): Parameters<typeof featureLevelsOf>[0] => ({
   any: async () => connection,
   askAdmin: connection.request.bind(connection),
 });

@@ -141,14 +141,20 @@ export class RangeThreads implements RangeSender {
     if (performance.now() < this.#pausedUntil) return undefined;
     const calls = this.#calls;
     const socket = calls.duplicate(original);
-    if (socket < 0) return void this.#pause(`dup failed with errno ${-socket}`);
+    if (socket < 0) {
+      this.#pause(`dup failed with errno ${-socket}`);
+      return undefined;
+    }
     const id = this.#nextId++;
     const { bytes, pieces, files } = piecesOf(parts);
     const release = (): void => {
       calls.close(socket);
       for (const file of files) file.release();
     };
-    if (!this.#post(this.#sender, { id, socket, bytes, pieces }, [bytes.buffer])) return void release();
+    if (!this.#post(this.#sender, { id, socket, bytes, pieces }, [bytes.buffer])) {
+      release();
+      return undefined;
+    }
     if (this.#sends.size > 0) calls.signal(this.#event);
     const send: PendingSend = {
       sentBytes: 0,
