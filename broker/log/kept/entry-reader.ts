@@ -77,9 +77,9 @@ export class EntryReader {
     const batches: KeptDataBatch[] = [];
     let next = offset;
     let size = 0;
-    const damage = (reason: string): KeptRead => {
-      const damaged = { from: next, end: piece.endOffset, reason: `${file.path}: ${reason}` };
-      return { batches, nextOffset: piece.endOffset, damaged };
+    const damage = (reason: string, end = piece.endOffset): KeptRead => {
+      const damaged = { from: next, end, reason: `${file.path}: ${reason}` };
+      return { batches, nextOffset: end, damaged };
     };
     let step = await scan.next();
     for (; step.done !== true; step = await scan.next()) {
@@ -87,7 +87,11 @@ export class EntryReader {
       // A release that knows no kept records can truncate a linked segment, and append other batches.
       if (lastEpoch >= 0 && batchLeaderEpoch(bytes, start) > lastEpoch) return damage('it was overwritten');
       if (batchLastOffset(bytes, start) < next) continue;
-      if (batchBaseOffset(bytes, start) >= piece.endOffset) return { batches, nextOffset: piece.endOffset };
+      if (next >= piece.endOffset) return { batches, nextOffset: piece.endOffset };
+      // No checksum covers a base offset. But the first batch of a piece has its start offset, and all begin below its end.
+      const baseOffset = batchBaseOffset(bytes, start);
+      if (baseOffset >= piece.endOffset || (next === piece.startOffset && baseOffset > next))
+        return damage('a base offset is wrong', Math.min(baseOffset, piece.endOffset));
       if (size > 0 && size + length > bytesMax) {
         this.#remember(`${file.path}@${next}`, position);
         return { batches, nextOffset: next };
@@ -100,6 +104,7 @@ export class EntryReader {
     }
     if (step.value.kind === 'invalid') return damage(step.value.reason);
     if (step.value.position < piece.to) return damage('it ends early');
+    if (next === piece.startOffset) return damage('a base offset is wrong');
     // The last batch can reach into the next piece, which then begins with the same batch.
     return { batches, nextOffset: Math.min(Math.max(next, piece.endOffset), entry.pieces.at(-1)!.endOffset) };
   }

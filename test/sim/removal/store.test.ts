@@ -158,6 +158,21 @@ test('a damaged piece is reported, and the other pieces are read', async () => {
   assert.deepEqual(await linesOf(follower), ['unclean-election: a,b,c,damaged 3..4,e,f']);
 });
 
+for (const [offset, claimed, kept] of [
+  [2, 0, 'a,b,damaged 2..3,d,e'],
+  [2, 66, 'a,b,damaged 2..4,e'],
+  [3, 67, 'a,b,c,damaged 3..4,e'],
+  [4, 0, 'a,b,c,d,damaged 4..5'],
+] as const)
+  test(`the batch at offset ${offset} is reported as damaged if it claims offset ${claimed}`, async () => {
+    const follower = await start('abcde');
+    const length = follower.stored.log.size / 5;
+    await lose(follower, 0);
+    const path = `/data/kept-records/${storeOf(follower).kept.list()[0]!.id}/${offset >> 1}.log`;
+    follower.disk.open(path, 'write').writeSync([Uint8Array.of(claimed)], (offset % 2) * length + 7);
+    assert.deepEqual(await linesOf(follower), [`unclean-election: ${kept}`]);
+  });
+
 test('a truncation below the log start does not change the records that are kept in the same segment', async () => {
   const follower = await start('abcd', { segmentBytes: 1 << 20 });
   await followSource(follower, 3);
