@@ -36,7 +36,8 @@ const hints: Readonly<Record<number, string>> = {
   [errorCode.MESSAGE_TOO_LARGE]: 'increase max.message.bytes of the topic, or send smaller records',
   [errorCode.RECORD_LIST_TOO_LARGE]: 'increase segment.bytes of the topic, or send smaller records',
   [errorCode.NOT_ENOUGH_REPLICAS]: 'fewer replicas are in sync than min.insync.replicas requires',
-  [errorCode.KAFKA_STORAGE_ERROR]: 'the disk of the broker is full or has failed; see the log of the broker',
+  [errorCode.KAFKA_STORAGE_ERROR]:
+    'the disk of the broker is full or has failed, or stored records are damaged; see the log of the broker',
   [errorCode.TOPIC_AUTHORIZATION_FAILED]: noRight,
   [errorCode.GROUP_AUTHORIZATION_FAILED]: noRight,
   [errorCode.CLUSTER_AUTHORIZATION_FAILED]: noRight,

@@ -43,3 +43,10 @@ test('a shell reads a quoted name as that name', () => {
   });
   assert.deepEqual(output.split('\0').slice(0, -1), names);
 });
+
+test('the hint for a storage error names the disk and damaged records', () => {
+  assert.match(
+    explain(new ApiError(errorCode.KAFKA_STORAGE_ERROR, 'orders-0'))!,
+    /is full or has failed, or stored records are damaged/,
+  );
+});

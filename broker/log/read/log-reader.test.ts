@@ -158,6 +158,21 @@ for (const [field, at, bit] of [
           await assert.rejects(fixture.cold({ offset, maxBytes: 1 }), CorruptLogError, `offset ${offset}`);
       });
 
+test('the error for a damaged batch names the offset after it, unless its length is damaged', async () => {
+  const { length } = timedBatch([1, 1, 1]);
+  for (const [batch, at, bit, message] of [
+    [2, length - 1, 0, /at offset 6; the log continues at offset 9$/],
+    [5, length - 1, 0, /at offset 15; the log continues at offset 18$/],
+    // The last offset, and the length.
+    [2, 26, 1, /at offset 6; the log continues at offset 9$/],
+    [2, 11, 0, /does not match at offset 6$/],
+  ] as const) {
+    const { fixture } = sixBatches({});
+    fixture.flip(0, batch * length + at, bit);
+    await assert.rejects(fixture.cold({ offset: batch * 3 }), { message });
+  }
+});
+
 test('a read passes a real gap after a batch that is larger than the read size', async () => {
   const fixture = new LogFixture({ cleanupPolicy: ['compact'] });
   const { length } = fixture.append(batchOf([record('v'.repeat(40_000))]));

@@ -198,6 +198,16 @@ const exceeds = (bytes: Uint8Array, at: number, range: ReadRange): boolean =>
   batchLastOffset(bytes, at) >= range.limitOffset ||
   (batchBytes(bytes, at) > range.maxBytes && !range.minOneBatch);
 
+/** `bytes` begin with the damaged batch. Its last offset may be wrong, so only the next header or the segment can tell its end. */
+function checksumError(segment: Segment, position: number, bytes: Uint8Array): CorruptLogError {
+  const length = batchBytes(bytes, 0);
+  const afterSegment = position + length === segment.size ? segment.nextOffset : undefined;
+  const next = isBatch(bytes, length, bytes.length) ? batchBaseOffset(bytes, length) : afterSegment;
+  const hint = next === undefined ? '' : `; the log continues at offset ${next}`;
+  const reason = `a checksum does not match at offset ${batchBaseOffset(bytes, 0)}${hint}`;
+  return new CorruptLogError(segment.logPath, position, reason);
+}
+
 async function readSegment(
   segment: Segment,
   log: PartitionLog,
@@ -252,7 +262,7 @@ async function readSegment(
           return { parts, bytes: end - span.start, chunks: [chunk], end: place };
         }
         if (span.end < selected.end)
-          throw new CorruptLogError(segment.logPath, position + span.start, 'a checksum does not match');
+          throw checksumError(segment, position + span.start, chunk.bytes.subarray(span.start, sound));
         if (have < size) throw new CorruptLogError(segment.logPath, position + have, 'the file ends early');
         if (sound < have && span.start >= sound)
           throw new CorruptLogError(segment.logPath, position + sound, 'no batch that belongs here');

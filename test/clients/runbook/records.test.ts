@@ -138,6 +138,8 @@ scenario('Quarantined ranges', async (page) => {
   await untilMetric(broker, /^caudal_quarantined_ranges\{topic="bad".* 1$/);
   await eventually(async () => page.sees(await logOf(broker), 'read failed'));
   page.sees(await logOf(broker), 'a checksum does not match');
+  page.sees(await logOf(broker), 'the log continues at offset N');
+  assert.match(await logOf(broker), /at offset 1; the log continues at offset 2\b/);
   const words = { TOPIC: 'bad', P: 0, N: 2 };
   const consume = page.line(broker, 'caudal consume TOPIC --partition P --from offset:N', words);
   assert.equal(await succeed(broker, `${consume} --exit`), 'last\n');
