@@ -1,6 +1,7 @@
 /** `caudal feature`: its commands with their options. Each command loads its code when it runs. */
 import { Command } from 'commander';
 
+import type { FeatureListOptions } from '../feature/list.ts';
 import type { SetOptions } from '../feature/set.ts';
 import { type ClusterVerbOptions, newClientCommand, withCluster } from './client-options.ts';
 import { parseInteger } from './parsers.ts';
@@ -13,7 +14,8 @@ export function featureCommand(): Command {
     .addCommand(
       newClientCommand('list', 'list the features with their levels and the levels that a broker supports')
         .alias('ls')
-        .action(async (options: ClusterVerbOptions) => {
+        .option('--all', "also list Caudal's own features whose level is above 0", false)
+        .action(async (options: ClusterVerbOptions & FeatureListOptions) => {
           const { listCommand } = await import('../feature/list.ts');
           await withCluster(options, (cluster) => listCommand(cluster, options));
         }),

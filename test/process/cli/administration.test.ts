@@ -305,3 +305,15 @@ test("the refusals of Kafka's tools name the commands that replace them", async 
     assert.ok(stderr.includes(`use \`caudal ${command}\``), stderr);
   }
 });
+
+test("`feature list` shows a level of Caudal's own features only with --all", async () => {
+  const usual = await output('feature list');
+  await output('feature set caudal.wal.version 1');
+  assert.match(
+    await output('feature list --all'),
+    /^group\.version +1 +0-1$.*^caudal\.wal\.version +1 +-$/ms,
+  );
+  assert.equal(await output('feature list'), usual);
+  await output('feature set caudal.wal.version 0');
+  assert.doesNotMatch(await output('feature list --all'), /caudal\.wal\.version/);
+});
