@@ -125,6 +125,7 @@ const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sas
 const ownBrokerConfigs = [
   'log.message.downconversion.enable',
   'log.flush.mode',
+  'caudal.verification.trust.ms',
   'log.wal.file.bytes',
   'log.wal.bypass.bytes',
   'admin.listener',
