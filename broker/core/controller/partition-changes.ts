@@ -11,7 +11,7 @@ import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { partitionChanged, type PartitionImage } from '../metadata/partition-image.ts';
 import { storedTopics, type TopicImage } from '../metadata/topics.ts';
 import type { ControllerView } from './controller-view.ts';
-import { partitionChange, type WantedChange } from './partition-change.ts';
+import { hasNothingToLose, partitionChange, type WantedChange } from './partition-change.ts';
 
 export class PartitionChanges {
   readonly records: MetadataRecord[];
@@ -63,7 +63,9 @@ export class PartitionChanges {
       brokers: this.#image.brokers,
       draining: this.#draining,
       now: this.#now,
-      config,
+      config: hasNothingToLose(topic, index, image)
+        ? { ...config, uncleanLeaderElectionEnable: true }
+        : config,
     });
     if (value === undefined) return image;
     this.records.push({ type: 'PartitionChangeRecord', value });

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ClusterFixture } from '../../../../test/sim/metadata/cluster-fixture.ts';
+import { ClusterFixture, directoryOf } from '../../../../test/sim/metadata/cluster-fixture.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
 import type { Fold } from '../../../../common/protocol/fold.ts';
 import { foldPartitionsRequest } from '../../../../common/protocol/generated/fold-partitions.ts';
@@ -133,5 +133,21 @@ test('a snapshot of each phase gives the same topic, also in place of an older i
       assert.deepEqual(topics.visibleByName.get('t'), image.topics.visibleByName.get('t'));
       assert.equal(topics.partitionCount, cluster.fold.phase === ('done' as string) ? 2 : 6);
     }
+  }
+});
+
+test('after the loss of the last disk, only hidden partitions get a leader without an administrator', () => {
+  for (const [phase, closedLeader] of [
+    ['drain', -1],
+    ['gone', 1],
+  ] as const) {
+    const cluster = new FoldFixture();
+    cluster.ask(3);
+    while (cluster.fold.phase !== phase) cluster.step();
+    cluster.fence(1);
+    cluster.register(1, { features: registeredFeatures, logDirs: [directoryOf(9)], cleanShutdown: false });
+    cluster.heartbeat(1);
+    const leaders = cluster.image.topics.visibleByName.get('t')!.partitions.map(({ leader }) => leader);
+    assert.deepEqual(leaders, [-1, -1, -1, closedLeader, closedLeader, closedLeader], phase);
   }
 });
