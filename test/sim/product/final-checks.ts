@@ -208,13 +208,15 @@ export class FinalChecks {
    */
   async #giveUpDeletedRecords(): Promise<void> {
     await untilAllLead(this.#fixture);
-    for (const history of this.#histories.filter(({ hasChanged }) => hasChanged)) {
-      const { log } = ledBy(history).stored;
-      const gone = history.records
-        .slice(log.logStartOffset, log.localStartOffset)
-        .findLast((record) => record?.isReleased && !this.#fixture.ledger.isInBucket(history, record));
-      if (gone !== undefined) await deleteBefore(this.#desk, history, gone.offset + 1);
-    }
+    // The first attempt may use a connection to a broker that has restarted since.
+    for (const history of this.#histories.filter(({ hasChanged }) => hasChanged))
+      await insist(this.#fixture, `give up the deleted records of ${history.name}`, async () => {
+        const { log } = ledBy(history).stored;
+        const gone = history.records
+          .slice(log.logStartOffset, log.localStartOffset)
+          .findLast((record) => record?.isReleased && !this.#fixture.ledger.isInBucket(history, record));
+        return gone === undefined || deleteBefore(this.#desk, history, gone.offset + 1);
+      });
   }
 
   async #checkGroups(): Promise<void> {
