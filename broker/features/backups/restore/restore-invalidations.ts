@@ -55,10 +55,20 @@ export async function writeRestoreInvalidations(
   const store = run.invalidationsOf(chosen.clusterId);
   const lost = new LostRecords(order);
   const notes: MetadataRecord[] = [];
+  const savedByPartition = Map.groupBy(
+    oldPoints.flatMap(({ partitions }) => partitions),
+    partitionKey,
+  );
+  const knownByPartition = Map.groupBy(knownInvalidations, partitionKey);
   const invalidationsOf = async (records: RecordsInBucket): Promise<Invalidation[]> => {
     switch (lost.fateOf(records)) {
-      case 'restored':
-        return lost.ofRestored(records);
+      case 'restored': {
+        const key = partitionKey(records);
+        const own = lost.ofRestored(records);
+        const ranges = (savedByPartition.get(key) ?? []).flatMap(pointFileRanges);
+        const noted = [...own, ...(knownByPartition.get(key) ?? [])];
+        return [...own, ...lost.ofOtherHistories(records, ranges, noted)];
+      }
       case 'purged':
         return [];
       case 'absent': {

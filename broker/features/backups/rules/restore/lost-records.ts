@@ -26,8 +26,11 @@ import {
   type InvalidatedPartition,
   type Invalidation,
   invalidationsOfNewEpoch,
+  invalidFrom,
   isUndone,
   type ListedInvalidation,
+  lowestInvalidations,
+  overlapInvalidation,
 } from '../../../bucket/rules/invalidation.ts';
 import { imageOf, partitionKey, type RestorePoint } from '../../../bucket/rules/point-format.ts';
 import type { PlanDraft } from './plan-draft.ts';
@@ -91,6 +94,27 @@ export class LostRecords {
     // The restore may not have listed the objects of a log that was not tiered at the time of the point.
     const mayAffectObject = log.isTiered ? highestEpoch >= missedEpochs.firstEpoch : mayHaveObjects;
     return mayAffectObject || affectsFile(missedEpochs) ? [...invalidations, missedEpochs] : invalidations;
+  }
+
+  /**
+   * After several restores, even an older point may belong to another history. Returns the invalidations for those `ranges` of a
+   * restored partition that its log contradicts, unless one of `noted` has them and still holds. The review after the next point
+   * would be too late: the log forgets its epochs when its start moves.
+   */
+  ofOtherHistories(
+    partition: InvalidatedPartition,
+    ranges: readonly EpochRange[],
+    noted: readonly Invalidation[],
+  ): Invalidation[] {
+    const log = this.#restored.get(partitionKey(partition))!;
+    const holding = noted.filter((one) => !isUndone(one, log));
+    const missing = ranges.flatMap((range) => {
+      const needed = overlapInvalidation(range, log);
+      if (needed === undefined) return [];
+      const from = invalidFrom(needed, range);
+      return holding.some((one) => affects(one, range) && one.offset <= from) ? [] : needed;
+    });
+    return lowestInvalidations(missing);
   }
 
   /**
