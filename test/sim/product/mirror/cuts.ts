@@ -14,7 +14,7 @@ import { attempted, insist, requestLifeMs } from '../fixture.ts';
 import { incompleteIn, mirrorName, type MirrorFixture, topicsIn } from './mirror-fixture.ts';
 import { noteNamedGroups } from './named-groups.ts';
 
-function release({ target }: MirrorFixture, { cuts }: MirrorCutPlan): void {
+function release({ target }: MirrorFixture, { cuts }: MirrorCutPlan, purpose: CutOrder['purpose']): void {
   for (const { topic, partition, kind, offset, endOffset } of cuts) {
     const id = target.topicNamed(topic)?.id;
     if (id === undefined) continue;
@@ -23,6 +23,7 @@ function release({ target }: MirrorFixture, { cuts }: MirrorCutPlan): void {
     const history = target.ledger.of(id, partition);
     const from = kind === 'cut' ? offset : 0;
     history.release(history.written.all().filter((one) => one.offset >= from && one.offset < endOffset));
+    history.recopiedFrom = purpose === 'recovery' && kind === 'copy-again' ? endOffset : Infinity;
   }
 }
 
@@ -31,7 +32,7 @@ async function cut(fixture: MirrorFixture, purpose: CutOrder['purpose']): Promis
   const { cluster } = target.desk;
   const order = { name: mirrorName, purpose, timeoutMs: 10_000 };
   const plan = await (purpose === 'failback' ? fenceTopics : planCuts)(cluster, order);
-  release(fixture, plan);
+  release(fixture, plan, purpose);
   noteNamedGroups(target, plan);
   await applyCuts(cluster, order, plan);
   for (const { kind } of plan.cuts) target.count(`${kind} in a ${purpose}`);

@@ -68,6 +68,8 @@ export class PartitionHistory {
   records: WrittenRecord[] = [];
   /** A command has said that the records from this offset on will be lost. The next loss uses it up. */
   namedLossFrom: number = Infinity;
+  /** A recovery plans to copy the partition again, and has seen this end. The mirror may copy more until the cut, which uses it up. */
+  recopiedFrom: number = Infinity;
   /** An election or a restore has changed the history. Producers may then be unknown, and transactions may lack their marker. */
   hasChanged = false;
   wasCompacted = false;
@@ -198,7 +200,10 @@ export class PartitionHistory {
     const { log } = leader.stored;
     this.written.copy(log, machine.disk, 0);
     const isNewest = leaderEpoch > (this.newest?.leader.leaderEpoch ?? -1);
-    if (isNewest) this.#adopt(leader);
+    if (isNewest) {
+      this.#releaseRecopied(topic);
+      this.#adopt(leader);
+    }
     // A log that continues after its objects may have all records, but has no state of producers.
     this.hasChanged ||= leader.isUnclean;
     const { records } = this.#branches.findLast(({ firstEpoch }) => firstEpoch <= leaderEpoch)!;
@@ -206,6 +211,14 @@ export class PartitionHistory {
     this.#terms.set(leader, term);
     if (isNewest) this.newest = term;
     return term;
+  }
+
+  /** The records get no fate, so the account still asks for them. */
+  #releaseRecopied({ image }: HostedTopic): void {
+    const cut = image.mirror?.partitions[this.index]?.cuts.at(-1);
+    if (cut === undefined || cut.leaderEpoch <= (this.newest?.leader.leaderEpoch ?? Infinity)) return;
+    this.release(this.records.slice(this.recopiedFrom));
+    this.recopiedFrom = Infinity;
   }
 
   #noteReturn(leaderEpoch: number, offset: number): void {
