@@ -29,13 +29,20 @@ function exceedsSize({ history, term: { leader, records }, target }: StartMove):
   return Math.max(size, committedBytes + emptyBytes + uncommittedBytes) >= config.retentionBytes;
 }
 
-/** A record of format 0 has no timestamp. It expires with its segment, which may have the records on either side of it. */
-function timeOf({ offset, content }: WrittenRecord, records: readonly WrittenRecord[]): number {
+/**
+ * A record of format 0 has no timestamp. It expires with its segment, which may have the records on either side of it. If a mirror has
+ * copied these from a cluster whose clock is ahead, the record still ages from its arrival.
+ */
+function timeOf(
+  { offset, content, committedAtMs }: WrittenRecord,
+  records: readonly WrittenRecord[],
+): number {
   if (content.timestamp >= 0) return content.timestamp;
   const hasTime = (one: WrittenRecord | undefined): boolean =>
     one !== undefined && one.content.timestamp >= 0;
   const earlier = records.slice(0, offset).findLast(hasTime)?.content.timestamp ?? 0;
-  return Math.min(earlier, records.slice(offset).find(hasTime)?.content.timestamp ?? Infinity);
+  const later = records.slice(offset).find(hasTime)?.content.timestamp ?? Infinity;
+  return Math.min(earlier, later, simEpochMs + (committedAtMs ?? Infinity));
 }
 
 export function expiredAmong(move: StartMove, passed: readonly WrittenRecord[]): readonly WrittenRecord[] {
