@@ -56,3 +56,24 @@ scenario(
   },
   ignoringChecksums,
 );
+
+scenario(
+  'a late put of the plan does not stop a restore',
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
+    await cluster.create(orders, 1);
+    await fixture.write(2);
+    await takePoint(fixture);
+    loseAll(fixture);
+    const arrive = delayPut(fixture, '/points/owner-');
+    const delay = bucket.onRequest;
+    bucket.onRequest = (operation, key) => {
+      delay(operation, key);
+      // The heartbeats begin after the plan is verified, and before a broker reads it.
+      if (operation === 'put' && key.includes('heartbeat') && keysIn(fixture, 'points').length > 1) arrive();
+    };
+    await restore(fixture);
+    assert.deepEqual(await served(fixture), fixture.values);
+  },
+  ignoringChecksums,
+);

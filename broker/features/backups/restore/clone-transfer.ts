@@ -67,7 +67,7 @@ export class CloneTransfer {
       objects.get(saved)!.filter(({ object }) => !this.#lost.has(object.key)),
     );
     own.step = () => 'writing the plan';
-    return { ...draft, listed: await own.pointsOf(this.#clusterId).write(id, draft.point) };
+    return { ...draft, listed: await own.pointsOf(this.#clusterId).writePlan(id, draft.point) };
   }
 
   async #findObjects(): Promise<Map<SavedPartition, ValidObject[]>> {

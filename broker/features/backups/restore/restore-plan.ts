@@ -131,7 +131,7 @@ export async function writePlan(run: RestoreRun, draft: PlanDraft): Promise<Rest
   const { clusterId } = chosen;
   const store = run.pointsOf(clusterId);
   run.step = () => 'writing the plan';
-  const listed = await store.write(draft.id, point);
+  const listed = await store.writePlan(draft.id, point);
   if (hasRivalPlan(listed, await store.list())) {
     await store.delete(listed.key);
     await run.calls.pause(run.ports.random.uint32() % rivalPauseMsMax);

@@ -22,7 +22,9 @@ import {
   pointFileKey,
   inSubfolder,
   type ListedPoint,
+  ownerOfPoint,
   parsePointKey,
+  pointId,
   pointKey,
   pointsPrefix,
 } from '../rules/point-key.ts';
@@ -189,6 +191,17 @@ export class PointStore {
     const onUnanswered = (): void => void (mayBeReplaced ||= !this.#options.checksChecksums());
     await this.#options.retry(() => this.#put(key, [content], sum, onUnanswered));
     return { ...parsePointKey(this.clusterId, key, content.length)!, mayBeReplaced };
+  }
+
+  /** Writes the plan of a restore. If a late put may replace it, the plan moves to the next number. */
+  async writePlan(firstId: string, plan: RestorePoint): Promise<ListedPoint> {
+    let written = await this.write(firstId, plan);
+    while (written.mayBeReplaced) {
+      const unsafe = written;
+      written = await this.write(pointId(ownerOfPoint(unsafe), unsafe.number + 1), plan);
+      await this.delete(unsafe.key);
+    }
+    return written;
   }
 
   writePointFile(
