@@ -1,3 +1,4 @@
+/** Tests when the model lets retention cover a record. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simEpochMs } from '../../world/sim-clock.ts';
