@@ -107,6 +107,11 @@ export class StoredPartition {
     return this.acksAfter === 'write' ? this.log.writtenOffset : this.durableOffset;
   }
 
+  /** `acksAfter` does not tell this under `flush.mode=replicated`. */
+  get isCopying(): boolean {
+    return this.#isCopying;
+  }
+
   /** The next checkpoint should bring the log back to the write-ahead log. */
   get returnsToWal(): boolean {
     return this.acksAfter !== 'wal' && !this.#isCopying && this.log.config.flushMode === 'durable';

@@ -112,7 +112,8 @@ export class ReplicaRoles {
       if (started !== undefined) peers?.fetchers.start(started, topic);
     } else if (replica.isRewriting || this.#awaitsBucket(replica, image)) replica.resign();
     else {
-      if (replica.stored.acksAfter === 'checkpoint') store.endCopy(replica.stored);
+      if (replica.stored.isCopying || replica.stored.acksAfter === 'checkpoint')
+        store.endCopy(replica.stored);
       const isUnclean = beginsUncleanly(replica, image);
       if (isUnclean) this.#warnOfUncleanElection(replica.stored);
       const leader = replica.lead(image, topic, this.#leaderContext);

@@ -251,6 +251,33 @@ for (const mode of ['durable', 'replicated'])
     },
   );
 
+for (const role of ['follower', 'leader'])
+  withSmallFetches(
+    `a ${role} returns to the write-ahead log, although its copy has ended under flush.mode=replicated`,
+    async ({ cluster, client, admin }) => {
+      await cluster.create(orders, [2, 3]);
+      await cluster.stop(3);
+      for (let count = 0; count < 30; count++) await client.write(2, 'x'.repeat(1_000));
+      cluster.world.network.delay('10.0.0.2', '10.0.0.3', 50);
+      await cluster.start([3]);
+      await cluster.until(() => cluster.replica(3).follower?.fetchMode === 'copy');
+      await admin.set('topic', 'flush.mode', 'replicated');
+      if (role === 'leader') {
+        cluster.kill(2);
+        await cluster.until(() => cluster.isFenced(2));
+        await admin.elect('unclean');
+        await cluster.until(() => cluster.replica(3).leader !== undefined);
+        await cluster.start([2]);
+      }
+      await cluster.untilWhole();
+      const { stored } = cluster.replica(3);
+      await admin.set('topic', 'flush.mode', 'durable');
+      await cluster.until(() => stored.log.config.flushMode === 'durable');
+      assert.notEqual(stored.acksAfter, 'checkpoint', 'an in-sync replica does not continue its old copy');
+      await cluster.until(() => stored.acksAfter === 'wal');
+    },
+  );
+
 withSmallFetches(
   'a follower joins the ISR after two checkpoints, although each checkpoint takes longer than new records stay in memory',
   async ({ cluster, client }) => {

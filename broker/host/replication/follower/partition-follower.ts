@@ -354,7 +354,7 @@ export class PartitionFollower implements ReadablePartition {
       this.#responsesBehind = 0;
       this.#catchUpStart = undefined;
       if (stored.acksAfter === 'wal') stored.hasMissedReturn = false;
-      if (this.fetchMode === 'copy' && !stored.returnsToWal) store.endCopy(stored);
+      if (stored.isCopying) store.endCopy(stored);
       return;
     }
     // Another copy would end like the last one.
