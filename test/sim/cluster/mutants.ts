@@ -87,6 +87,14 @@ export const mutants: readonly PlantedBug[] = [
     expects: lacksCommitted,
   },
   {
+    name: 'a follower stays with its fetcher when work of an earlier leader epoch changes its mode',
+    file: `${host}/follower/follower-fetcher.ts`,
+    find: 'const hasOtherMode = follower.fetchMode !== this.#mode;',
+    replace: 'const hasOtherMode = false;',
+    expects: /a fetch names only followers of its own mode/,
+    words: ['resumption'],
+  },
+  {
     name: 'the fetch offset of a follower with a diverged log counts as replicated',
     file: `${host}/partition-leader.ts`,
     find: '|| positionProblem(this, position) !== undefined',

@@ -3,6 +3,7 @@
  *
  * - The next request is sent as soon as all received records are on the disk. The `copy` mode runs ahead of the disk, but gives way to
  *   producers (`catch-ups.ts`).
+ * - A request names only followers that have the mode of this fetcher at that moment. The others move to the fetcher of their mode.
  * - A partition that cannot go on, or that is throttled, is left out for a while, and the others continue.
  * - After a failure, the next connection is opened within 50 ms to 1 s, to the address that the broker has then.
  */
@@ -155,7 +156,11 @@ export class FollowerFetcher implements FollowerSource {
 
   onProgress(follower: PartitionFollower): void {
     if (follower.hasEnded || follower.isFlushed) this.#onFlushed(follower);
-    if (!follower.hasEnded && follower.fetchMode !== this.#mode) this.#options.reassign(follower);
+    if (follower.fetchMode !== this.#mode) this.#passOn(follower);
+  }
+
+  #passOn(follower: PartitionFollower): void {
+    if (!follower.hasEnded) this.#options.reassign(follower);
   }
 
   #awaitDisk(follower: PartitionFollower): void {
@@ -206,7 +211,7 @@ export class FollowerFetcher implements FollowerSource {
 
   /** Returns when no partition is left. Rejects with PeerError. */
   async #fetchFrom(connection: PeerConnection, onSuccess: () => void): Promise<void> {
-    let session = new FollowerSession();
+    let session = new FollowerSession(this.#mode);
     while (this.#followers.size > 0) {
       while (this.#unflushed.size > 0) await this.#pause(Infinity);
       // Records stay in memory while the disk takes no writes.
@@ -217,7 +222,7 @@ export class FollowerFetcher implements FollowerSource {
       const { replicaFetchMaxBytes } = this.#options.config();
       const fields = session.next(this.#changes(session.isNew), replicaFetchMaxBytes);
       if (session.isEmpty) {
-        session = new FollowerSession();
+        session = new FollowerSession(this.#mode);
         await this.#pause(this.#waitMs());
         continue;
       }
@@ -258,7 +263,10 @@ export class FollowerFetcher implements FollowerSource {
   }
 
   #isDue(follower: PartitionFollower): boolean {
-    if (this.#resting.has(follower)) return false;
+    // The mode depends on the log. Work that began in an earlier leader epoch can change it, and tells no fetcher.
+    const hasOtherMode = follower.fetchMode !== this.#mode;
+    if (hasOtherMode) this.#passOn(follower);
+    if (hasOtherMode || this.#resting.has(follower)) return false;
     const { throttle, brokerId } = this.#options;
     const waitMs = throttle.waitMs(follower, brokerId);
     if (follower.canFetch && waitMs === 0) return true;

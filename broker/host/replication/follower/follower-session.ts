@@ -1,6 +1,7 @@
 // The incremental fetch session of a follower (KIP-227). The first request names all partitions, later ones only those whose offset
 // has changed, and those to leave out. The leader keeps the rest.
 
+import { assert } from '../../../../common/base/assert.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type {
@@ -8,7 +9,7 @@ import type {
   FetchRequestPartition,
   FetchResponse,
 } from '../../../../common/protocol/generated/fetch.ts';
-import type { PartitionFollower } from './partition-follower.ts';
+import type { FetchMode, PartitionFollower } from './partition-follower.ts';
 
 const noSession = 0;
 
@@ -25,12 +26,17 @@ export interface NamedPartition {
 }
 
 export class FollowerSession {
+  readonly #mode: FetchMode;
   #id = noSession;
   #epoch = 0;
   /** What the leader has in the session. */
   readonly #named = new Map<string, NamedPartition>();
   /** The same partitions, for responses. A new key for each lookup would have to be built and hashed. */
   readonly #byTopic = new Map<TopicId, Map<number, NamedPartition>>();
+
+  constructor(mode: FetchMode) {
+    this.#mode = mode;
+  }
 
   /** True if the next request must name all partitions. */
   get isNew(): boolean {
@@ -59,6 +65,8 @@ export class FollowerSession {
     let forgotten: Map<TopicId, SessionTopic<number>> | undefined;
     for (const { key, follower } of changes) {
       if (follower !== undefined) {
+        // A follower in the `copy` mode runs ahead of its disk. In a fetch of another mode, the leader would count its offset.
+        assert(follower.fetchMode === this.#mode, 'a fetch names only followers of its own mode');
         const request = follower.request(maxBytes);
         this.#name({ follower, fetchOffset: request.fetchOffset });
         addTo(topics, follower.topicId, request);
