@@ -37,6 +37,8 @@ export interface TopicCatalog {
   renamedTo(topicId: TopicId): string | undefined;
   /** The topic that had the name at this time, if a deletion has taken the name away since. */
   formerOwner(name: string, atMs: number): TopicId | undefined;
+  /** The time for which this broker has known the possible loss with this leader epoch. The loss is at least that old. */
+  lossAgeMs(topicId: TopicId, partition: number, leaderEpoch: number): number;
   /**
    * Returns the names of all topics that the RE2 expression matches as a whole, sorted. As in Kafka, internal topics are included.
    * For an invalid expression, returns the error message.

@@ -94,7 +94,7 @@ export class CoordinatorHost {
         () => metadata.image(),
         (topic) => replicas.visibleTopicByName(topic)?.config,
       ),
-      catalog: new MetadataCatalog(() => metadata.image(), this.#losses.elections),
+      catalog: new MetadataCatalog(() => metadata.image(), this.#losses.elections, this.#losses.ages),
       mayHaveRenames: () => metadata.image().features.has(undeleteVersion),
       writesOldOffsets: config().caudalOldOffsetRecordsEnable,
     };

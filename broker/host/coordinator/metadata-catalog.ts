@@ -8,6 +8,7 @@ import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
 import { formerOwnersOf, storedTopic, type TopicImage } from '../../core/metadata/topics.ts';
 import { undeleteVersion } from '../../core/metadata/features.ts';
+import type { LossAges } from './losses/loss-ages.ts';
 import type { UnnotedElections } from './losses/unnoted-elections.ts';
 
 type TopicsImage = MetadataImage['topics'];
@@ -28,12 +29,14 @@ const resolutionSteps = 10_000_000;
 export class MetadataCatalog implements TopicCatalog {
   readonly #image: () => MetadataImage;
   readonly #elections: UnnotedElections | undefined;
+  readonly #ages: LossAges | undefined;
   /** In order of the last use, oldest first. */
   readonly #patterns = new Map<string, KnownPattern>();
 
-  constructor(image: () => MetadataImage, elections?: UnnotedElections) {
+  constructor(image: () => MetadataImage, elections?: UnnotedElections, ages?: LossAges) {
     this.#image = image;
     this.#elections = elections;
+    this.#ages = ages;
   }
 
   get version(): unknown {
@@ -60,6 +63,10 @@ export class MetadataCatalog implements TopicCatalog {
 
   formerOwner(name: string, atMs: number): TopicId | undefined {
     return formerOwnersOf(this.#image().topics, name).find(({ untilMs }) => untilMs >= atMs)?.topic.id;
+  }
+
+  lossAgeMs(topicId: TopicId, partition: number, leaderEpoch: number): number {
+    return this.#ages?.observe(topicId, partition, leaderEpoch) ?? 0;
   }
 
   matching(text: string): readonly string[] | string {

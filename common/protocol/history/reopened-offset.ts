@@ -1,5 +1,5 @@
 // A tagged field that Caudal adds to a partition of OffsetForLeaderEpoch. In a request, it has the cut of a loss. In the response, it has the
-// first offset of the transactions that are open at that cut, or else the cut. A partition of AlterPartition has it too, with the first offset
+// first offset of the transactions that are open at that cut, or else the cut, or a higher log start. A partition of AlterPartition has it too, with the first offset
 // of the unproven tail of an unclean leader. Apache Kafka and older releases skip the field.
 
 import { Reader, type UnknownTag } from '../reader.ts';

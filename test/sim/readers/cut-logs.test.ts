@@ -1,5 +1,6 @@
 /** A consumer group that has read records which an unclean election removes continues at the first removed offset. */
 import assert from 'node:assert/strict';
+import { deleteRecords } from '../../../client/admin/repair/record-deletion.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
   consumerGroupHeartbeatApi,
@@ -14,6 +15,8 @@ import { orders } from '../scenario/scripted-cluster.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
 import { electOther, withShortReplica, writeRecords } from './cut-log.ts';
 import { offsetsTopic, ReadingGroup } from './reading-group.ts';
+
+const hourMs = 3_600_000;
 
 const coordinatorOf = ({ cluster }: Actors): number => cluster.partition(offsetsTopic).leader;
 
@@ -46,6 +49,30 @@ scenario('a group continues at the cut, although the log has grown past its offs
   await writeRecords(actors, 6);
   assert.deepEqual(await group.offsets(), [2]);
   assert.equal(actors.cluster.warnings.filter((line) => line.includes('continues at that end')).length, 1);
+});
+
+scenario(
+  'a group continues at the cut, although its commit has a later time than the loss',
+  async (actors) => {
+    const group = await withShortReplica(actors);
+    await group.commit(5);
+    for (const id of [1, 2, 3]) actors.cluster.machine(id).clock.skewMs -= hourMs;
+    await electOther(actors);
+    await writeRecords(actors, 6);
+    assert.deepEqual(await group.offsets(), [2]);
+  },
+);
+
+scenario('a commit with an old epoch goes back, but not below the log start', async (actors) => {
+  const { cluster, admin } = actors;
+  const group = await withShortReplica(actors);
+  const { leaderEpoch } = cluster.partition();
+  await electOther(actors);
+  await writeRecords(actors, 6);
+  await group.commit(2);
+  await deleteRecords(admin.client, await admin.client.route(orders), { partition: 0, first: 0, last: 3 });
+  await commitAlone(actors, 7, { leaderEpoch });
+  assert.deepEqual(await group.offsets(), [4]);
 });
 
 scenario('a coordinator that was down during the cut never serves the old offset', async (actors) => {
@@ -210,28 +237,32 @@ for (const [when, coordinator] of [
     },
   );
 
-scenario(
-  'a group goes back to a reopened transaction whose producer has expired while the coordinator was away',
-  async (actors) => {
-    const { cluster, admin } = actors;
-    const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' };
-    const group = await ReadingGroup.start(actors, configs, [1]);
-    const producer = simProducer(admin.client, 'payments');
-    let identity = await producer.init({ timeoutMs: 600_000 });
-    await writeRecords(actors, 1);
-    await producer.produce(identity, { topic: orders, value: 'first' });
-    await cluster.stop(2);
-    identity = await producer.end(identity, false);
-    await cluster.until(() => cluster.log(1).logEndOffset === 3);
-    await group.commit(3);
-    await electOther(actors);
-    await producer.produce(identity, { topic: orders, value: 'second' });
-    await producer.end(identity, true);
-    await cluster.until(() => cluster.replica(2).lastStableOffset === 4);
-    await cluster.stop(2);
-    await cluster.startWith(2, ['producer.id.expiration.ms=1000', 'log.retention.check.interval.ms=1000']);
-    await cluster.until(() => cluster.replica(2).leader !== undefined && cluster.log(2).producers.size === 0);
-    await cluster.start([1]);
-    assert.deepEqual(await group.offsets(), [1]);
-  },
-);
+for (const aheadMs of [0, hourMs])
+  scenario(
+    `a group goes back to a reopened transaction whose producer has expired, if the time of the loss is ${aheadMs} ms ahead`,
+    async (actors) => {
+      const { cluster, admin } = actors;
+      const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' };
+      const group = await ReadingGroup.start(actors, configs, [1]);
+      const producer = simProducer(admin.client, 'payments');
+      let identity = await producer.init({ timeoutMs: 600_000 });
+      await writeRecords(actors, 1);
+      await producer.produce(identity, { topic: orders, value: 'first' });
+      await cluster.stop(2);
+      identity = await producer.end(identity, false);
+      await cluster.until(() => cluster.log(1).logEndOffset === 3);
+      await group.commit(3);
+      await electOther(actors);
+      await producer.produce(identity, { topic: orders, value: 'second' });
+      await producer.end(identity, true);
+      await cluster.until(() => cluster.replica(2).lastStableOffset === 4);
+      await cluster.stop(2);
+      cluster.machine(2).clock.skewMs -= aheadMs;
+      await cluster.startWith(2, ['producer.id.expiration.ms=1000', 'log.retention.check.interval.ms=1000']);
+      await cluster.until(
+        () => cluster.replica(2).leader !== undefined && cluster.log(2).producers.size === 0,
+      );
+      await cluster.start([1]);
+      assert.deepEqual(await group.offsets(), [1]);
+    },
+  );

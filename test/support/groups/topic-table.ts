@@ -13,6 +13,7 @@ export class TopicTable implements TopicCatalog {
   readonly #renamed = new Map<TopicId, string>();
   readonly #deletions: { name: string; topicId: TopicId; atMs: number }[] = [];
   version = 0;
+  lossAgeMs: TopicCatalog['lossAgeMs'] = () => 0;
 
   /** Creates the topic, or changes its partition count. A different id means a different topic. */
   set(name: string, topicId: TopicId, partitionCount = 1): void {

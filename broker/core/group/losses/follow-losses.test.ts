@@ -19,11 +19,20 @@ type Starts = Readonly<Record<number, number>>;
 
 class LossyGroup extends GroupFixture {
   readonly #losses: PossibleLoss[] = [];
+  readonly #knownSinceMs = new Map<number, number>();
   #starts: EpochStart[] = [];
+  controllerAheadMs = 0;
 
   constructor() {
     super();
     this.topics.set('t', topicId);
+    this.topics.lossAgeMs = (_id, _index, epoch) =>
+      this.nowMs - (this.#knownSinceMs.get(epoch) ?? this.nowMs);
+    this.reload();
+  }
+
+  restartBroker(): void {
+    for (const { leaderEpoch } of this.#losses) this.#knownSinceMs.set(leaderEpoch, this.nowMs);
     this.reload();
   }
 
@@ -33,7 +42,8 @@ class LossyGroup extends GroupFixture {
       ([epoch, startOffset]) => ({ epoch: Number(epoch), startOffset }) as EpochStart,
     );
     const leaderEpoch = this.#starts.at(-1)!.epoch;
-    this.#losses.push({ leaderEpoch, atMs: this.nowMs, offset: -1 });
+    this.#losses.push({ leaderEpoch, atMs: this.nowMs + this.controllerAheadMs, offset: -1 });
+    this.#knownSinceMs.set(leaderEpoch, this.nowMs);
     const partition = partitionFromRecord(partitionRecord({ leader, leaderEpoch }));
     this.topics.setPartitions('t', [{ ...partition, losses: [...this.#losses] }]);
   }
@@ -137,6 +147,31 @@ test('a client that always commits the epoch 0 goes back no further than to the 
   assert.equal(group.readUpTo(600, 0), 500);
 });
 
+test('a restart of the broker does not renew the doubt about a constant epoch', () => {
+  const group = new LossyGroup();
+  group.elect({ 0: 0, 2: 20 });
+  group.nowMs += 60 * minute;
+  group.readUpTo(300, 0);
+  group.restartBroker();
+  assert.equal(group.readUpTo(400, 0), 400);
+});
+
+for (const minutes of [-60, 60])
+  test(`a group follows a loss in the same way if the clock of the controller differs by ${minutes} minutes`, () => {
+    const group = new LossyGroup();
+    group.controllerAheadMs = minutes * minute;
+    group.nowMs += 120 * minute;
+    group.readUpTo(40);
+    group.elect({ 0: 0, 2: 20 }, -1);
+    assert.deepEqual(group.fetchErrors(), [loading, loading]);
+    group.nowMs += minute;
+    assert.deepEqual(group.fetchErrors(), [loading, 'NONE']);
+    assert.equal(group.follow(), 20);
+    assert.equal(group.readUpTo(40, 0), 20, 'a consumer without a group commits its old position');
+    group.nowMs += 10 * minute;
+    assert.equal(group.readUpTo(40, 0), 40, 'the doubt has ended');
+  });
+
 for (const [leader, state] of [
   [-1, 'is missing'],
   [1, 'does not answer'],
@@ -155,16 +190,18 @@ for (const [leader, state] of [
     assert.equal(group.beat({ memberId: 'a', epoch }).error, 'UNKNOWN_MEMBER_ID');
   });
 
-for (const [isBefore, when, expected] of [
-  [true, 'before', 20],
-  [false, 'since', 40],
+for (const [phase, isBefore, when, expected] of [
+  ['copying', true, 'before', 20],
+  ['copying', false, 'after', 20],
+  ['promoted', true, 'before', 20],
+  ['promoted', false, 'after', 40],
 ] as const)
-  test(`after the failback of an older controller, a commit from ${when} its start continues at ${expected}`, () => {
+  test(`in a ${phase} topic, a commit with a time ${when} the failback of an older controller continues at ${expected}`, () => {
     const group = new LossyGroup();
     group.readUpTo(40);
     const cuts = [{ offset: 20, leaderEpoch: 101 }];
     group.topics.setPartitions('t', [partitionFromRecord(partitionRecord({ leader: 1, leaderEpoch: 101 }))]);
-    group.topics.mirror('t', 'copying', {
+    group.topics.mirror('t', phase, {
       startedAtMs: group.nowMs + (isBefore ? 1 : 0),
       partitions: [topicMirrorRecordPartition({ firstLeaderEpoch: 100, cuts })],
     });

@@ -11,7 +11,6 @@ import { agreementOf, type EpochEnd } from '../../../../common/base/history/posi
 import type { OffsetCommitKey } from '../../../../common/protocol/generated/record/offset-commit-key.ts';
 import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
 import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
-import type { PartitionImage } from '../../metadata/partition-image.ts';
 import { reopensTransactions } from '../../metadata/feature-records/topic-mirror.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { OffsetCommitRecord, PendingOffsetRecord } from '../group-records.ts';
@@ -25,6 +24,7 @@ import {
   historyMarkIn,
   isUnchecked,
   type LossCut,
+  type LossyPartition,
   lossyPartition,
   withHistoryMark,
 } from './history-mark.ts';
@@ -35,7 +35,7 @@ export interface EpochQuestion {
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly epoch: number;
-  /** With it, the question asks for the first offset of the transactions that are open at this cut, or else for the cut. */
+  /** With it, the question asks for the first offset of the transactions that are open at this cut, or else for the cut. A deleted cut gives the log start. */
   readonly cut?: number;
 }
 
@@ -57,7 +57,7 @@ type StoredOffset = (OffsetCommitRecord & { readonly value: OffsetCommitValue })
 /** The offsets of a group for one partition: the committed one, and then the pending ones in their order. */
 export interface UncheckedPartition {
   readonly topicId: TopicId;
-  readonly image: PartitionImage;
+  readonly image: LossyPartition;
   readonly mirror: CatalogTopic['mirror'];
   readonly offsets: readonly StoredOffset[];
 }
@@ -76,7 +76,7 @@ export function uncheckedPartitions(view: GroupView, group: string): UncheckedPa
   for (const [name, ofTopic] of Map.groupBy(all, ({ key }) => key.topic)) {
     const topic = view.catalog.visibleByName(name);
     for (const [index, offsets] of Map.groupBy(ofTopic, ({ key }) => key.partition)) {
-      const image = lossyPartition(topic, index, offsets.at(-1)!.value.topicId);
+      const image = lossyPartition(view.catalog, topic, index, offsets.at(-1)!.value.topicId);
       if (image !== undefined && offsets.some(({ value }) => isUnchecked(image, value)))
         found.push({ topicId: topic!.topicId, image, mirror: topic!.mirror, offsets });
     }
@@ -117,9 +117,9 @@ function cutOf(due: readonly PossibleLoss[], history: GroupHistory, endOf: EndOf
 }
 
 /** Adds the cuts that a mark lacks, as after the first commit of a group. Undefined without the answers of the leader. */
-function allCuts(image: PartitionImage, known: readonly LossCut[], endOf: EndOfEpoch): LossCut[] | undefined {
-  const added = image
-    .losses!.filter(({ leaderEpoch }) => leaderEpoch > (known.at(-1)?.leaderEpoch ?? -1))
+function allCuts(image: LossyPartition, known: readonly LossCut[], endOf: EndOfEpoch): LossCut[] | undefined {
+  const added = image.losses
+    .filter(({ leaderEpoch }) => leaderEpoch > (known.at(-1)?.leaderEpoch ?? -1))
     .map((loss) => ({
       leaderEpoch: loss.leaderEpoch,
       offset: cutOf([loss], { losses: [], cuts: [] }, endOf) ?? -1,
@@ -129,7 +129,7 @@ function allCuts(image: PartitionImage, known: readonly LossCut[], endOf: EndOfE
 
 /** Without an epoch, only an offset beyond the end of the log is surely from before a loss. Undefined without the answer of the leader. */
 function isBeyondEpoch(
-  image: PartitionImage,
+  image: LossyPartition,
   value: OffsetCommitValue,
   endOf: EndOfEpoch,
 ): boolean | undefined {
@@ -139,10 +139,11 @@ function isBeyondEpoch(
   return epochEnd && agreementOf(position, { startOffset: 0, epochEnd }).kind === 'cut';
 }
 
-/** Some clients commit a constant epoch. So a doubted offset goes back only by the recent losses, however old its epoch is. */
-function recentCut(image: PartitionImage, value: OffsetCommitValue, cuts: readonly LossCut[]): number {
-  const oldest = image.losses!.find(
-    ({ leaderEpoch, atMs }) => leaderEpoch > value.leaderEpoch && value.commitTimestamp < atMs + doubtMs,
+/** Some clients commit a constant epoch. So a doubted offset goes back only by the last loss and those shortly before it, however old its epoch is. */
+function recentCut(image: LossyPartition, value: OffsetCommitValue, cuts: readonly LossCut[]): number {
+  const ageMsMax = image.ageMsOf(image.losses.at(-1)!) + doubtMs;
+  const oldest = image.losses.find(
+    (loss) => loss.leaderEpoch > value.leaderEpoch && image.ageMsOf(loss) < ageMsMax,
   );
   const recent = cuts.filter(({ leaderEpoch }) => leaderEpoch >= (oldest?.leaderEpoch ?? Infinity));
   return Math.min(...recent.map(({ offset }) => offset));
@@ -158,16 +159,18 @@ function followed(
   const { leaderEpoch } = image;
   const endOf: EndOfEpoch = (epoch, cut) =>
     command.endOf({ topicId, partition, leaderEpoch, epoch, ...(cut !== undefined && { cut }) });
-  const lossEpoch = image.losses!.at(-1)!.leaderEpoch;
+  const lossEpoch = image.losses.at(-1)!.leaderEpoch;
   const before = historyMarkIn(value);
   const earlier = before?.cuts ?? [];
   const due = dueLosses(image, value);
   if (due.length > 0) {
-    const cut = cutOf(due, { losses: image.losses!, cuts: earlier }, endOf);
+    const cut = cutOf(due, { losses: image.losses, cuts: earlier }, endOf);
     if (cut === undefined) return undefined;
     const mayReopen = due.some((loss) => reopensTransactions(loss, mirror, partition));
-    const cutOffset = mayReopen ? endOf(leaderEpoch, cut)?.endOffset : cut;
-    if (cutOffset === undefined) return undefined;
+    // Retention may have passed an old cut. A consumer below the log start would jump to the end, with `auto.offset.reset=latest`.
+    const named = mayReopen || value.offset > cut ? endOf(leaderEpoch, cut)?.endOffset : cut;
+    if (named === undefined) return undefined;
+    const cutOffset = mayReopen ? named : Math.max(named, cut);
     const cuts = [...earlier, { leaderEpoch: lossEpoch, offset: cut }];
     // Some clients repeat the epoch that they have fetched in all their commits, so it is dropped.
     const offset = value.offset > cutOffset ? cutOffset : value.offset;

@@ -4,8 +4,10 @@
 //
 // A consumer that is no member cannot be fenced, and may still commit its old position. So its commits are *doubted* for some time after
 // a loss, until the leader of the partition has confirmed them.
+//
+// The time of a loss in the metadata is from another machine's clock. So these rules use its age on this broker instead.
 
-import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
 import type { OffsetCommitKey } from '../../../../common/protocol/generated/record/offset-commit-key.ts';
 import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
 import {
@@ -15,10 +17,11 @@ import {
 } from '../../../../common/protocol/history/possible-losses.ts';
 import { Reader } from '../../../../common/protocol/reader.ts';
 import { Writer } from '../../../../common/protocol/writer.ts';
+import { followsSource } from '../../metadata/feature-records/topic-mirror.ts';
 import { noLeader, type PartitionImage } from '../../metadata/partition-image.ts';
 import type { GroupView } from '../group-view.ts';
 import { isOfTopic } from '../offsets/committed-offsets.ts';
-import type { CatalogTopic } from '../topic-catalog.ts';
+import type { CatalogTopic, TopicCatalog } from '../topic-catalog.ts';
 
 /** The first offset that a loss has removed. */
 export type LossCut = Pick<PossibleLoss, 'leaderEpoch' | 'offset'>;
@@ -31,11 +34,20 @@ export interface HistoryMark {
   readonly cuts: readonly LossCut[];
 }
 
+interface KnownLoss extends PossibleLoss {
+  /** A failback that release 0.2.0 has made, of a topic that is promoted since. */
+  readonly isPastFailback?: boolean;
+}
+
+export interface LossyPartition extends Pick<PartitionImage, 'leader' | 'leaderEpoch'> {
+  readonly losses: readonly KnownLoss[];
+  /** See `TopicCatalog.lossAgeMs`. */
+  readonly ageMsOf: (loss: PossibleLoss) => number;
+}
+
 const historyTag = 10_001;
 const headBytes = 5;
 const cutBytes = 12;
-/** The clocks of two brokers, and their metadata, are assumed to differ by less than this. */
-const skewMs = 300_000;
 /** Commits are doubted for this time after a loss. Some clients commit a constant epoch, so the doubt must end. */
 export const doubtMs = 600_000;
 /** A leader that serves has named its cut within this time. */
@@ -70,45 +82,49 @@ export function withHistoryMark(value: OffsetCommitValue, mark: HistoryMark): Of
 
 /**
  * Returns the possible losses of a partition. A controller of release 0.2.0 notes none, but the state of the mirror has the cut of its
- * failback. Only the offsets from before that failback have yet to follow it.
+ * failback.
  */
 export function lossesOf(
-  { partitions, mirror }: Pick<CatalogTopic, 'partitions' | 'mirror'>,
+  topic: Pick<CatalogTopic, 'partitions' | 'mirror'>,
   index: number,
-): readonly PossibleLoss[] | undefined {
-  const noted = partitions?.[index]?.losses;
-  const state = mirror?.partitions[index];
+): readonly KnownLoss[] | undefined {
+  const noted = topic.partitions?.[index]?.losses;
+  const state = topic.mirror?.partitions[index];
   const cut = state?.cuts.find(({ leaderEpoch }) => leaderEpoch > state.firstLeaderEpoch);
-  return cut === undefined
-    ? noted
-    : withUnnotedLoss(noted, { ...cut, atMs: mirror!.startedAtMs - 1 - skewMs });
+  if (cut === undefined) return noted;
+  const loss: KnownLoss = { ...cut, atMs: topic.mirror!.startedAtMs, isPastFailback: !followsSource(topic) };
+  return withUnnotedLoss(noted, loss);
 }
 
 /** Returns the partition of an offset, if it has had a possible loss and the offset belongs to its topic. */
 export function lossyPartition(
+  catalog: TopicCatalog,
   topic: CatalogTopic | undefined,
   index: number,
   topicId: TopicId,
-): PartitionImage | undefined {
+): LossyPartition | undefined {
   const partition = topic?.partitions?.[index];
   if (topic === undefined || partition === undefined) return undefined;
   const losses = lossesOf(topic, index);
   if (losses === undefined || index >= topic.partitionCount || !isOfTopic(topicId, topic.topicId))
     return undefined;
-  return losses === partition.losses ? partition : { ...partition, losses };
+  const ageMsOf = (loss: PossibleLoss): number => catalog.lossAgeMs(topic.topicId, index, loss.leaderEpoch);
+  return { leader: partition.leader, leaderEpoch: partition.leaderEpoch, losses, ageMsOf };
 }
 
-/** Returns the losses that an offset has yet to follow, oldest first. */
-export function dueLosses(partition: PartitionImage, value: OffsetCommitValue): readonly PossibleLoss[] {
+/**
+ * Returns the losses that an offset has yet to follow, oldest first. An offset without a mark may be newer than a loss. But then it is from a
+ * coordinator of Apache Kafka or of an older release, which has not followed that loss either.
+ */
+export function dueLosses(partition: LossyPartition, value: OffsetCommitValue): readonly PossibleLoss[] {
   const mark = historyMarkIn(value);
   // An epoch that the partition has not reached is from another cluster.
   const ownEpoch = value.leaderEpoch <= partition.leaderEpoch ? value.leaderEpoch : -1;
   const followed = Math.max(ownEpoch, mark?.lossEpoch ?? -1);
-  // A coordinator of Apache Kafka or of an older release writes no mark, also long after the loss.
-  const committedMs = mark === undefined ? value.commitTimestamp : -Infinity;
-  return (partition.losses ?? []).filter(
-    ({ leaderEpoch, atMs }) => leaderEpoch > followed && committedMs <= atMs + skewMs,
-  );
+  // An upgrade must not return all groups to a failback of long ago. It repairs only the offsets that release 0.2.0 has left behind.
+  const isSettled = ({ isPastFailback, atMs }: KnownLoss): boolean =>
+    isPastFailback === true && mark === undefined && value.commitTimestamp >= atMs;
+  return partition.losses.filter((loss) => loss.leaderEpoch > followed && !isSettled(loss));
 }
 
 function storedOffset(
@@ -127,7 +143,8 @@ export function inPresentHistory(
   value: OffsetCommitValue,
 ): OffsetCommitValue {
   const { topicId } = value;
-  const last = lossyPartition(view.catalog.visibleById(topicId), key.partition, topicId)?.losses?.at(-1);
+  const { catalog } = view;
+  const last = lossyPartition(catalog, catalog.visibleById(topicId), key.partition, topicId)?.losses.at(-1);
   if (last === undefined) return value;
   const stored = storedOffset(view, key, topicId);
   const cuts = (stored && historyMarkIn(stored))?.cuts ?? [];
@@ -143,22 +160,28 @@ interface ClientCommit {
 /** Marks the offset of a client. Until the group has followed a loss, its commits continue the history before that loss. */
 export function markedCommit(
   view: GroupView,
-  partition: PartitionImage,
+  partition: LossyPartition,
   { key, value, isOfMember }: ClientCommit,
 ): OffsetCommitValue {
-  const last = partition.losses!.at(-1)!;
+  const last = partition.losses.at(-1)!;
   const stored = storedOffset(view, key, value.topicId);
   const before = stored && historyMarkIn(stored);
   const cuts = before?.cuts ?? [];
   const [due] = stored === undefined ? [] : dueLosses(partition, stored);
   if (due !== undefined)
     return withHistoryMark(value, { lossEpoch: due.leaderEpoch - 1, isDoubted: false, cuts });
+  const cut = (cuts.find(({ leaderEpoch }) => leaderEpoch === last.leaderEpoch) ?? last).offset;
   // The members of a group with an offset here were fenced, and have read that offset since.
   const isProven =
-    (isOfMember && stored !== undefined) ||
-    value.leaderEpoch >= last.leaderEpoch ||
-    value.offset <= (cuts.find(({ leaderEpoch }) => leaderEpoch === last.leaderEpoch) ?? last).offset;
-  const isDoubted = !isProven && value.commitTimestamp < last.atMs + doubtMs;
+    (isOfMember && stored !== undefined) || value.leaderEpoch >= last.leaderEpoch || value.offset <= cut;
+  // A coordinator has accepted this old epoch beyond the cut. A restart must not renew the doubt.
+  const hasConstantEpoch =
+    before?.isDoubted === false &&
+    value.leaderEpoch >= 0 &&
+    value.leaderEpoch === stored!.leaderEpoch &&
+    cut >= 0 &&
+    stored!.offset > cut;
+  const isDoubted = !isProven && !hasConstantEpoch && partition.ageMsOf(last) < doubtMs;
   return withHistoryMark(value, {
     lossEpoch: Math.max(last.leaderEpoch, before?.lossEpoch ?? -1),
     isDoubted,
@@ -168,17 +191,18 @@ export function markedCommit(
 
 /**
  * True if the offset must not be served yet. The wait blocks the other partitions of a request too, so it is short if the old offset is
- * harmless: a tool only shows it, and members are fenced later. `loadedAtMs` is the time since which the coordinator could ask the leader.
+ * harmless: a tool only shows it, and members are fenced later. `servedMs` is the time for which the coordinator could ask the leader.
  */
 export function awaitsCut(
-  partition: PartitionImage,
+  partition: LossyPartition,
   value: OffsetCommitValue,
-  { now, loadedAtMs, isHarmless }: { now: WallMs; loadedAtMs: number; isHarmless: () => boolean },
+  { servedMs, isHarmless }: { servedMs: number; isHarmless: () => boolean },
 ): boolean {
   const last = dueLosses(partition, value).at(-1);
   if (last === undefined) return false;
-  if (now < Math.max(last.atMs, loadedAtMs) + answerMs) return true;
-  return !isHarmless() && (partition.leader !== noLeader || now < last.atMs + doubtMs);
+  const ageMs = partition.ageMsOf(last);
+  if (Math.min(ageMs, servedMs) < answerMs) return true;
+  return !isHarmless() && (partition.leader !== noLeader || ageMs < doubtMs);
 }
 
 /** True if the leader must confirm the offset, or name a cut for its mark. */
@@ -187,5 +211,5 @@ export function awaitsLeader(value: OffsetCommitValue): boolean {
   return mark !== undefined && (mark.isDoubted || (mark.cuts.at(-1)?.leaderEpoch ?? -1) < mark.lossEpoch);
 }
 
-export const isUnchecked = (partition: PartitionImage, value: OffsetCommitValue): boolean =>
+export const isUnchecked = (partition: LossyPartition, value: OffsetCommitValue): boolean =>
   awaitsLeader(value) || dueLosses(partition, value).length > 0;

@@ -92,7 +92,7 @@ export function decideCommit(
       if (text.length > view.config.offsetMetadataMaxBytes) return errorCode.OFFSET_METADATA_TOO_LARGE;
       const key = { group: command.groupId, topic, partition };
       const plain = { offset, leaderEpoch, metadata: text, commitTimestamp: now, expireTimestamp, topicId };
-      const lossy = lossyPartition(known, partition, topicId);
+      const lossy = lossyPartition(view.catalog, known, partition, topicId);
       const value =
         lossy === undefined
           ? plain

@@ -92,10 +92,9 @@ function hasOffsetBeforeLoss(
   };
   return asked.partitions.some((index) => {
     const value = view.offsets.get(groupId, asked.name, index);
-    const partition = value && lossyPartition(topic, index, value.topicId);
+    const partition = value && lossyPartition(view.catalog, topic, index, value.topicId);
     return (
-      partition !== undefined &&
-      awaitsCut(partition, value!, { now, loadedAtMs: view.loadedAtMs, isHarmless })
+      partition !== undefined && awaitsCut(partition, value!, { servedMs: now - view.loadedAtMs, isHarmless })
     );
   });
 }

@@ -104,7 +104,8 @@ async function readForLog(
   const first = await read([...tags, reopenedField.of({ cut: -1, from: -1 })]);
   if (first.errorCode !== errorCode.OFFSET_NOT_AVAILABLE) return first;
   const cut = first.startOffset;
-  return read([...tags, reopenedField.of({ cut, from: await reopenedFrom(replicas, leader, cut) })]);
+  const from = Math.min(cut, await reopenedFrom(replicas, leader, cut));
+  return read([...tags, reopenedField.of({ cut, from })]);
 }
 
 /**

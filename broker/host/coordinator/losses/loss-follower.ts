@@ -17,6 +17,7 @@ import type { TopicImage } from '../../../core/metadata/topics.ts';
 import type { MetadataView } from '../../metadata/metadata-view.ts';
 import type { GroupShard } from '../group-shard.ts';
 import { CoordinatorRefusal } from '../held-answers.ts';
+import { LossAges } from './loss-ages.ts';
 import { UnnotedElections } from './unnoted-elections.ts';
 
 export interface LossFollowerOptions {
@@ -41,6 +42,7 @@ const lastEpochOf = (topic: TopicImage | undefined, index: number): number =>
 
 export class LossFollower {
   readonly elections: UnnotedElections;
+  readonly ages: LossAges;
   readonly #options: LossFollowerOptions;
   /** The groups that may have unchecked offsets. A shard is here while its loop runs. */
   readonly #work = new Map<GroupShard, Set<string>>();
@@ -48,24 +50,40 @@ export class LossFollower {
   constructor(options: LossFollowerOptions) {
     this.#options = options;
     this.elections = new UnnotedElections(options.clock);
+    this.ages = new LossAges(options.clock);
   }
 
   onLoaded(shard: GroupShard): void {
-    for (const topic of this.#options.metadata.image().topics.visibleById.values()) {
-      const known = { ...topic, partitions: this.elections.partitionsOf(topic) };
-      if (topic.partitions.some((_, index) => lastEpochOf(known, index) >= 0)) return this.#checkAll(shard);
-    }
+    let hasLoss = false;
+    for (const topic of this.#options.metadata.image().topics.visibleById.values())
+      if (this.#observeLosses(topic)) hasLoss = true;
+    if (hasLoss) this.#checkAll(shard);
+  }
+
+  /** Starts the ages of the topic's losses. Returns true if it has any. */
+  #observeLosses(topic: TopicImage): boolean {
+    const known = { ...topic, partitions: this.elections.partitionsOf(topic) };
+    let hasLoss = false;
+    for (const index of topic.partitions.keys())
+      for (const { leaderEpoch } of lossesOf(known, index) ?? []) {
+        this.ages.observe(topic.id, index, leaderEpoch);
+        hasLoss = true;
+      }
+    return hasLoss;
   }
 
   /** A topic may also have had its loss while it was deleted. */
   onMetadata({ topics, before }: MetadataDelta, shards: Iterable<GroupShard>): void {
+    for (const topicId of topics.deleted.keys()) this.ages.forget(topicId);
     let hasNewLoss = false;
     for (const change of topics.changed.values()) {
       const { after } = change;
       const known = before.topics.visibleById.get(after.id);
       const isNew = (_: unknown, index: number): boolean =>
         lastEpochOf(after, index) > lastEpochOf(known, index);
-      if (this.elections.notice(change) || after.partitions.some(isNew)) hasNewLoss = true;
+      if (!this.elections.notice(change) && !after.partitions.some(isNew)) continue;
+      this.#observeLosses(after);
+      hasNewLoss = true;
     }
     if (hasNewLoss) for (const shard of shards) this.#checkAll(shard);
   }

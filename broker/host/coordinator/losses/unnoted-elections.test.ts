@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type TopicId, wallMs } from '../../../../common/base/brand.ts';
+import type { MonotonicMs, TopicId } from '../../../../common/base/brand.ts';
 import { partitionChangeRecord } from '../../../../common/protocol/generated/record/partition-change-record.ts';
 import { partitionRecord } from '../../../../common/protocol/generated/record/partition-record.ts';
 import { lossesFields } from '../../../../common/protocol/history/possible-losses.ts';
@@ -21,7 +21,7 @@ function election(fields: Parameters<typeof partitionChangeRecord>[0]): TopicDel
 
 test('an unclean election of an older controller counts as a loss for ten minutes', () => {
   let now = 1_000;
-  const elections = new UnnotedElections({ wall: () => wallMs(now) });
+  const elections = new UnnotedElections({ monotonic: () => now as MonotonicMs });
   const loss = { leaderEpoch: 2, atMs: now, offset: -1 };
   assert.equal(elections.notice(election({})), false, 'a clean election');
   assert.equal(elections.notice(election({ leaderRecoveryState: 1, ...lossesFields([loss]) })), false);

@@ -10,10 +10,11 @@ import type { TopicDelta } from '../../../core/metadata/topics-delta.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
 
 export class UnnotedElections {
-  readonly #clock: Pick<Clock, 'wall'>;
+  readonly #clock: Pick<Clock, 'monotonic'>;
+  /** The times are monotonic, so that a jump of the wall clock ends no loss early. */
   readonly #byTopic = new Map<TopicId, Map<number, PossibleLoss>>();
 
-  constructor(clock: Pick<Clock, 'wall'>) {
+  constructor(clock: Pick<Clock, 'monotonic'>) {
     this.#clock = clock;
   }
 
@@ -25,7 +26,7 @@ export class UnnotedElections {
       const present = after.partitions[index]!;
       if (old?.leaderRecoveryState !== 0 || present.leaderRecoveryState !== 1) continue;
       if (lastLossEpoch(present) > old.leaderEpoch) continue;
-      const loss = { leaderEpoch: present.leaderEpoch, atMs: this.#clock.wall(), offset: -1 };
+      const loss = { leaderEpoch: present.leaderEpoch, atMs: this.#clock.monotonic(), offset: -1 };
       this.#byTopic.set(
         after.id,
         (this.#byTopic.get(after.id) ?? new Map<number, PossibleLoss>()).set(index, loss),
@@ -39,7 +40,7 @@ export class UnnotedElections {
   partitionsOf({ id, partitions }: TopicImage): readonly PartitionImage[] {
     const seen = this.#byTopic.get(id);
     if (seen === undefined) return partitions;
-    for (const [index, { atMs }] of seen) if (atMs + doubtMs < this.#clock.wall()) seen.delete(index);
+    for (const [index, { atMs }] of seen) if (atMs + doubtMs < this.#clock.monotonic()) seen.delete(index);
     if (seen.size === 0) this.#byTopic.delete(id);
     return partitions.map((one, index) =>
       seen.has(index) ? { ...one, losses: withUnnotedLoss(one.losses, seen.get(index)!) } : one,

@@ -10,10 +10,13 @@ import type { ReplicaManager } from '../replica-manager.ts';
 /** The last search of each leader. It may read the whole log, so all groups share it, and the next one waits for it. */
 const searches = new WeakMap<PartitionLeader, { readonly cut: number; readonly found: Promise<number> }>();
 
-async function search({ stored: { log } }: PartitionLeader, cut: number): Promise<number> {
+async function search(leader: PartitionLeader, cut: number, knownSinceMs: number): Promise<number> {
+  // Producers may expire during the search.
+  const isPlain = lacksTransactions(leader, cut, knownSinceMs);
   try {
-    const { firstOffsets, isComplete } = await openTransactionsAt(log, cut);
-    if (isComplete) return firstOffsets.values().reduce((lowest, offset) => Math.min(lowest, offset), cut);
+    const { firstOffsets, isComplete } = await openTransactionsAt(leader.stored.log, cut);
+    if (isComplete || isPlain)
+      return firstOffsets.values().reduce((lowest, offset) => Math.min(lowest, offset), cut);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
   }
@@ -21,7 +24,10 @@ async function search({ stored: { log } }: PartitionLeader, cut: number): Promis
   return 0;
 }
 
-/** True if the state of the producers proves that no transaction was open at the cut. That spares a search, which cannot read the bucket. */
+/**
+ * True if the state of the producers shows no transaction since the loss. This relies on the controller's clock, so it counts only for the
+ * records in the bucket, which a search cannot read.
+ */
 function lacksTransactions(
   { stored: { log }, losses }: PartitionLeader,
   cut: number,
@@ -51,22 +57,23 @@ function firstOpenAt(leader: PartitionLeader, cut: number, knownSinceMs: number)
   if (losses.length === 0 || atCut.some((loss) => !rules.reopensTransactions(leader, loss))) return cut;
   // The cut has emptied the log. Repeating all records is better than skipping some.
   if (cut > logEndOffset) return 0;
-  if (lacksTransactions(leader, cut, knownSinceMs)) return cut;
   const last = searches.get(leader);
   if (last?.cut === cut) return last.found;
-  const found = Promise.resolve(last?.found).then(() => search(leader, cut));
+  const found = Promise.resolve(last?.found).then(() => search(leader, cut, knownSinceMs));
   searches.set(leader, { cut, found });
   return found;
 }
 
-/** Resolves to the first offset of the transactions that are open at `cut`, or else to `cut`. */
+/** Resolves to the first offset of the transactions that are open at `cut`, or else to `cut`. If the log has deleted it, resolves to the log start. */
 export async function reopenedFrom(
   replicas: Pick<ReplicaManager, 'producersKnownSinceMs'>,
   leader: PartitionLeader,
   cut: number,
 ): Promise<number> {
   const { log } = leader.stored;
-  if (cut <= log.logStartOffset) return cut;
+  // Until the log has an epoch from after its last loss, a cut may still lower its start.
+  const hasContinued = (log.epochs.latest()?.epoch ?? -1) >= (leader.losses.at(-1)?.leaderEpoch ?? Infinity);
+  if (cut <= log.logStartOffset) return hasContinued ? log.logStartOffset : cut;
   const first = await firstOpenAt(leader, cut, replicas.producersKnownSinceMs);
   return Math.min(cut, Math.max(first, log.logStartOffset));
 }
