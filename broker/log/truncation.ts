@@ -26,7 +26,7 @@ interface Place {
 /** Finds the end of the last batch before `offset` in `segment`. */
 async function placeIn(log: PartitionLog, segment: Segment, offset: Offset): Promise<Place> {
   let place = { segment, position: 0, offset: Math.min(segment.baseOffset, offset), newest: noTimestamp };
-  if (segment.size === 0) return place;
+  if (segment.size === 0 || offset <= segment.baseOffset) return place;
   if (segment.sealed) segment.loadStored();
   const near = segment.positionNear(offset - 1) ?? 0;
   for await (const { bytes, start, length, position } of batchesOf(log, segment, near)) {
@@ -35,6 +35,8 @@ async function placeIn(log: PartitionLog, segment: Segment, offset: Offset): Pro
     const timestamp = indexedTimestamp(bytes, start);
     const newest = timestamp > place.newest.timestamp ? { timestamp, offset: nextOffset - 1 } : place.newest;
     place = { segment, position: position + length, offset: nextOffset, newest };
+    // The next batch is removed, so it may be damaged.
+    if (nextOffset === offset) break;
   }
   return place;
 }

@@ -48,6 +48,7 @@ export async function* batchesIn(
       to: segment.size,
       crc32c,
       minOffset: segment.baseOffset,
+      boundaries: [segment.nextOffset],
       bufferBytes: readBytes,
     });
     for (;;) {

@@ -8,7 +8,7 @@ import {
   batchProducerId,
   isTransactionalBatch,
 } from '../../../common/protocol/record-batch.ts';
-import { scanBatches } from '../segment/batch-scan.ts';
+import { scanBatches, type ScanOptions } from '../segment/batch-scan.ts';
 import { type EntryContext, type KeptPiece, piecePath, type EntryOnDisk } from './entry-files.ts';
 import type { KeptDataBatch, KeptRead } from './kept-records.ts';
 import { hasData } from './segment-part.ts';
@@ -40,10 +40,12 @@ interface PieceRead {
   readonly bytesMax: number;
 }
 
+type ScanStart = Pick<ScanOptions, 'from' | 'minOffset'>;
+
 export class EntryReader {
   readonly #context: EntryContext;
   /** Positions by the path of a piece and the offset of the next read. */
-  readonly #places = new Map<string, number>();
+  readonly #places = new Map<string, ScanStart>();
 
   constructor(context: EntryContext) {
     this.#context = context;
@@ -71,12 +73,15 @@ export class EntryReader {
   }
 
   async #readPiece(file: DiskFile, { entry, piece, offset, bytesMax }: PieceRead): Promise<KeptRead> {
-    const from = this.#places.get(`${file.path}@${offset}`) ?? piece.from;
-    const scan = scanBatches({ file, from, to: piece.to, crc32c: this.#context.crc32c });
+    const place = this.#places.get(`${file.path}@${offset}`);
+    const begin = place ?? { from: piece.from };
+    const scan = scanBatches({ file, ...begin, to: piece.to, crc32c: this.#context.crc32c });
     const lastEpoch = entry.epochs.at(-1)!.epoch;
     const batches: KeptDataBatch[] = [];
     let next = offset;
     let size = 0;
+    // The first batch of a piece has its start offset. Until a batch reaches that offset, a gap is damage.
+    let hasBegun = place !== undefined;
     const damage = (reason: string, end = piece.endOffset): KeptRead => {
       const damaged = { from: next, end, reason: `${file.path}: ${reason}` };
       return { batches, nextOffset: end, damaged };
@@ -86,31 +91,36 @@ export class EntryReader {
       const { bytes, start, length, position } = step.value;
       // A release that knows no kept records can truncate a linked segment, and append other batches.
       if (lastEpoch >= 0 && batchLeaderEpoch(bytes, start) > lastEpoch) return damage('it was overwritten');
-      if (batchLastOffset(bytes, start) < next) continue;
+      const lastOffset = batchLastOffset(bytes, start);
+      const mayFollowGap = hasBegun;
+      hasBegun ||= lastOffset >= piece.startOffset;
+      if (lastOffset < next) continue;
       if (next >= piece.endOffset) return { batches, nextOffset: piece.endOffset };
-      // No checksum covers a base offset. But the first batch of a piece has its start offset, and all begin below its end.
+      // No checksum covers a base offset. But all batches begin below the end, and only the start of a source can be inside of one.
       const baseOffset = batchBaseOffset(bytes, start);
-      if (baseOffset >= piece.endOffset || (next === piece.startOffset && baseOffset > next))
+      const overshoots = baseOffset > next && lastOffset >= piece.endOffset;
+      if (overshoots && entry.reason !== 'source-start') return damage('a base offset is wrong');
+      if (baseOffset >= piece.endOffset || (!mayFollowGap && baseOffset > next))
         return damage('a base offset is wrong', Math.min(baseOffset, piece.endOffset));
       if (size > 0 && size + length > bytesMax) {
-        this.#remember(`${file.path}@${next}`, position);
+        this.#remember(`${file.path}@${next}`, { from: position, minOffset: next });
         return { batches, nextOffset: next };
       }
       size += length;
-      next = batchLastOffset(bytes, start) + 1;
+      next = overshoots ? piece.endOffset : lastOffset + 1;
       if (!hasData(bytes, start) || !belongsTo(entry, bytes, start)) continue;
       const batch = bytes.slice(start, start + length);
       batches.push({ bytes: batch, outcome: outcomeOfBatch(entry, batch) });
     }
-    if (step.value.kind === 'invalid') return damage(step.value.reason);
-    if (step.value.position < piece.to) return damage('it ends early');
-    if (next === piece.startOffset) return damage('a base offset is wrong');
+    if (step.value.kind === 'invalid' && next < piece.endOffset) return damage(step.value.reason);
+    if (step.value.position < piece.to && next < piece.endOffset) return damage('it ends early');
+    if (!hasBegun) return damage('a base offset is wrong');
     // The last batch can reach into the next piece, which then begins with the same batch.
     return { batches, nextOffset: Math.min(Math.max(next, piece.endOffset), entry.pieces.at(-1)!.endOffset) };
   }
 
-  #remember(key: string, position: number): void {
+  #remember(key: string, start: ScanStart): void {
     if (this.#places.size >= placesMax) this.#places.delete(this.#places.keys().next().value!);
-    this.#places.set(key, position);
+    this.#places.set(key, start);
   }
 }

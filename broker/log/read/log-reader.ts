@@ -21,7 +21,7 @@ import {
 import { CorruptLogError } from '../corrupt-log.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { scanBatches, type ScanOptions } from '../segment/batch-scan.ts';
+import { areIntact } from '../segment/batch-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { type FilePlace, overlapping, type ReadRange, type ReadResult } from './read-result.ts';
 
@@ -169,14 +169,6 @@ function soundEnd(bytes: Uint8Array, to: number, segment: Segment, room: number)
     at += batchBytes(bytes, at);
   }
   return to;
-}
-
-/** True if the checksums of these batches match, and their offsets ascend. */
-async function areIntact(batches: ScanOptions): Promise<boolean> {
-  const scan = scanBatches(batches);
-  let step = await scan.next();
-  while (step.done !== true) step = await scan.next();
-  return step.value.kind === 'end';
 }
 
 /**

@@ -1,5 +1,8 @@
 // Iterates over the batches of a segment file, in large asynchronous reads. Used where the log is not in memory: to rebuild an
 // index, to recover the tail, to find a timestamp.
+//
+// No checksum covers a base offset, and a raised one looks like a gap. So a batch after a gap is yielded only if neither the next header
+// nor a known boundary contradicts it.
 
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import {
@@ -7,6 +10,7 @@ import {
   batchBytes,
   batchCrc,
   batchHeaderBytes,
+  batchLastOffset,
   batchLastOffsetDelta,
   batchMagic,
   crcStart,
@@ -36,6 +40,8 @@ export interface ScanOptions {
   readonly crc32c?: Crc32c;
   /** Offsets below this are out of order and end the scan as invalid. */
   readonly minOffset?: number;
+  /** Offsets at which a batch is known to end, such as the end of the segment. */
+  readonly boundaries?: readonly number[];
   readonly bufferBytes?: number;
   /** Memory to read into, instead of a new buffer. A batch that does not fit gets a larger buffer. */
   readonly buffer?: Uint8Array;
@@ -51,6 +57,17 @@ function fault(bytes: Uint8Array, start: number, available: number, minOffset: n
   return undefined;
 }
 
+/** `bytes` are a batch that begins above `minOffset`, and the next header if there is one. */
+function isRaised(bytes: Uint8Array, minOffset: number, boundaries: readonly number[] = []): boolean {
+  const lastOffset = batchLastOffset(bytes, 0);
+  if (boundaries.some((boundary) => minOffset < boundary && boundary <= lastOffset)) return true;
+  const next = batchBytes(bytes, 0);
+  // A header that leaves no room for this batch is wrong itself, for example because it is torn.
+  const lowestEnd = minOffset + batchLastOffsetDelta(bytes, 0) + 1;
+  if (fault(bytes, next, bytes.length - next, lowestEnd) !== undefined) return false;
+  return batchBaseOffset(bytes, next) <= lastOffset;
+}
+
 /** Yields the batches of `[from, to)` in order. Returns where and why the scan ended. Rejects with DiskError. */
 export async function* scanBatches(options: ScanOptions): AsyncGenerator<ScannedBatch, ScanEnd> {
   const { file, to, crc32c } = options;
@@ -62,19 +79,24 @@ export async function* scanBatches(options: ScanOptions): AsyncGenerator<Scanned
   while (position < to) {
     const want = Math.min(buffer.length, to - position);
     const have = await file.read(buffer.subarray(0, want), position);
+    const hasMore = position + have < to && have === want;
     let at = 0;
     while (at < have) {
       const left = have - at;
-      if (left < batchHeaderBytes && position + have < to && have === want) break;
+      if (left < batchHeaderBytes && hasMore) break;
       const reason = fault(buffer, at, left, minOffset);
       if (reason !== undefined) return { kind: 'invalid', position: position + at, reason };
       const length = batchBytes(buffer, at);
       if (position + at + length > to)
         return { kind: 'invalid', position: position + at, reason: `a batch of ${length} bytes is cut off` };
-      if (length > left) break;
+      const followsGap = batchBaseOffset(buffer, at) > minOffset;
+      const needed = followsGap ? length + batchHeaderBytes : length;
+      if (length > left || (needed > left && hasMore)) break;
       if (crc32c !== undefined && crc32c(buffer, at + crcStart, at + length) !== batchCrc(buffer, at))
         return { kind: 'invalid', position: position + at, reason: 'the checksum does not match' };
-      minOffset = batchBaseOffset(buffer, at) + batchLastOffsetDelta(buffer, at) + 1;
+      if (followsGap && isRaised(buffer.subarray(at, have), minOffset, options.boundaries))
+        return { kind: 'invalid', position: position + at, reason: 'a base offset is wrong' };
+      minOffset = batchLastOffset(buffer, at) + 1;
       yield { bytes: buffer, start: at, length, position: position + at };
       at += length;
     }
@@ -82,9 +104,17 @@ export async function* scanBatches(options: ScanOptions): AsyncGenerator<Scanned
     if (at === 0) {
       if (have < want) return { kind: 'invalid', position, reason: 'the file ends inside a batch' };
       const length = have >= batchHeaderBytes ? batchBytes(buffer, 0) : batchHeaderBytes;
-      buffer = new Uint8Array(Math.max(length, buffer.length * 2));
+      buffer = new Uint8Array(Math.max(length + batchHeaderBytes, buffer.length * 2));
     }
     position += at;
   }
   return { kind: 'end', position };
+}
+
+/** True if the checksums of these batches match, and their offsets ascend. */
+export async function areIntact(batches: ScanOptions): Promise<boolean> {
+  const scan = scanBatches(batches);
+  let step = await scan.next();
+  while (step.done !== true) step = await scan.next();
+  return step.value.kind === 'end';
 }

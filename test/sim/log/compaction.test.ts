@@ -121,6 +121,16 @@ test('a transaction is not cleaned before its marker is committed', async () => 
   assert.deepEqual(await contentOf(fixture), ['1 a=1', '4 b=1']);
 });
 
+test('a raised base offset at the end of a segment is quarantined and not copied', async () => {
+  const fixture = await CompactionFixture.open();
+  await write(fixture, 'a=0 a=1 b=2 | c=3 |');
+  const { log, cleaner } = fixture;
+  const { logPath, size } = log.segments[0]!;
+  log.context.files.use(logPath).writeSync([Uint8Array.of(66)], (size / 3) * 2 + 7);
+  assert.equal(await cleaner.run(), 0);
+  assert.equal(log.quarantined.size, 1);
+});
+
 test('a damaged batch is quarantined, and its log stays unchanged', async () => {
   for (const damage of ['flipped', 'undecodable', 'codec'] as const) {
     const fixture = await CompactionFixture.open();
