@@ -165,8 +165,9 @@ export class Checkpointer {
     const { truncations } = log;
     const cover = stored.cover.mark(this.#store.wal.durableMark);
     const snapshot = this.#snapshotProducers(stored, mark.offset);
+    const lacksBatches = log.hasRemoteRecords || log.recoveryPoint < log.segments[0]!.baseOffset;
     // Other logs can rebuild a lost snapshot from their segments.
-    if (snapshot >= 0 && (log.hasRemoteRecords || log.remote?.isTiered === true)) {
+    if (snapshot >= 0 && (lacksBatches || log.remote?.isTiered === true)) {
       log.namesDirty = true;
       await this.#syncFile(log, snapshotPath(log.directory, snapshot));
     }

@@ -14,3 +14,8 @@ export class CorruptLogError extends Error {
     this.isAsSent = isAsSent;
   }
 }
+
+/** Durable bytes of a partition are damaged. Its files stay unchanged, and it is not served. */
+export class DamagedLogError extends Error {
+  override readonly name = 'DamagedLogError';
+}

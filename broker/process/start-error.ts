@@ -5,7 +5,7 @@ import { printable } from '../../common/base/printable.ts';
 import { ConfigError } from '../config.ts';
 import { MetadataLogError } from '../host/metadata-log/metadata-log-error.ts';
 import { LogDirError } from '../log/files/log-dir.ts';
-import { DamagedLogError } from '../log/recovery/partition-recovery.ts';
+import { DamagedLogError } from '../log/corrupt-log.ts';
 import { WalDamagedError } from '../log/wal/wal-recovery.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import { ListenError, TlsError } from '../../common/port/network.ts';

@@ -12,6 +12,7 @@ import { readFileIfAny } from '../files/atomic-file.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
+import { knownEnds } from './partition-options.ts';
 import type { RecoveryReads } from './recovery-reads.ts';
 import { type Segment, segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
 
@@ -70,12 +71,15 @@ export async function loadAborted(segments: readonly Segment[], options: LoadOpt
     if (segment === undefined) return true;
     return segment.baseOffset === base && segment.transactions.checksum(context.crc32c) === checksum;
   });
-  if (!isRight) await rebuild(segments, options);
+  if (!isRight) await rebuild(segments, { ...options, point: point?.offset === end ? point : undefined });
   for (const segment of segments) segment.transactions.truncate(end);
   return !isRight;
 }
 
-async function rebuild(segments: readonly Segment[], { context, reads, end }: LoadOptions): Promise<void> {
+async function rebuild(
+  segments: readonly Segment[],
+  { context, reads, point, end }: LoadOptions,
+): Promise<void> {
   const { files, crc32c } = context;
   const producers = new ProducerState();
   for (const segment of segments) {
@@ -87,7 +91,14 @@ async function rebuild(segments: readonly Segment[], { context, reads, end }: Lo
       const file = {
         read: (into: Uint8Array, position: number) => reads.read(lease.file, into, position),
       };
-      const scan = scanBatches({ file, from: 0, to: segment.size, crc32c, minOffset: segment.baseOffset });
+      const scan = scanBatches({
+        file,
+        from: 0,
+        to: segment.size,
+        crc32c,
+        minOffset: segment.baseOffset,
+        boundaries: knownEnds(segment, point),
+      });
       let nextOffset = segment.baseOffset;
       let step = await scan.next();
       for (; step.done !== true && nextOffset < end; step = await scan.next()) {

@@ -1,10 +1,13 @@
 // The state of producers from batches that were written and deleted after the last checkpoint. A recovery removes their segments, and no
 // snapshot has that state. Without it, a retry would be stored twice, and the reset marker of a mirror would be forgotten.
+//
+// Runs have no copy in the write-ahead log. So their files stay until a checkpoint has the state, and another recovery can read them again.
 
 import { batchBaseOffset, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
-import { ProducerState } from '../../core/partition/producer-state.ts';
+import { type ProducerEntry, ProducerState } from '../../core/partition/producer-state.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
+import { newestSnapshot } from '../files/snapshot-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -14,8 +17,12 @@ import { durableEnd, type OpenPartitionOptions } from './partition-options.ts';
 export class DeletedProducers {
   readonly #producers = new ProducerState();
   #nextOffset: number;
+  hasRuns = false;
+  /** They have left the log, but their files still have their names. */
+  readonly heldSegments: Segment[] = [];
 
-  constructor(recoveryPoint: number) {
+  constructor(recoveryPoint: number, entries: readonly ProducerEntry[] = []) {
+    this.#producers.restore(entries);
     this.#nextOffset = recoveryPoint;
   }
 
@@ -51,6 +58,26 @@ export class DeletedProducers {
   }
 }
 
+/** Begins with the producers of the checkpoint. Undefined if no later batch is deleted. Throws DiskError. */
+export function deletedProducersOf(
+  options: OpenPartitionOptions,
+  names: readonly string[],
+): DeletedProducers | undefined {
+  const { context, point, logStartOffset } = options;
+  const end = durableEnd(options);
+  if (logStartOffset <= end) return undefined;
+  const snapshot =
+    point?.snapshot === end ? newestSnapshot(context, names, { first: end, limit: end }) : undefined;
+  return new DeletedProducers(end, snapshot?.entries);
+}
+
+/** Removes or holds segments below the log start. Throws DiskError. */
+export function removeDeleted(segments: readonly Segment[], deleted: DeletedProducers | undefined): void {
+  for (const segment of segments)
+    if (deleted?.hasRuns === true) deleted.heldSegments.push(segment);
+    else segment.markDeleted();
+}
+
 const deletedRunsEnd = ({ syncedOffset = 0, logStartOffset }: OpenPartitionOptions): number =>
   Math.min(syncedOffset, logStartOffset);
 
@@ -62,9 +89,10 @@ export const hasDeletedRuns = (options: OpenPartitionOptions): boolean =>
 export async function readDeletedRuns(
   options: OpenPartitionOptions,
   segments: readonly Segment[],
-): Promise<DeletedProducers> {
+  deleted: DeletedProducers,
+): Promise<void> {
   const { context, point } = options;
-  const deleted = new DeletedProducers(durableEnd(options));
+  deleted.hasRuns = true;
   for (const { baseOffset, size, logPath } of segments) {
     const from = baseOffset === point?.segment ? point.position : 0;
     if (from >= size || baseOffset < (point?.segment ?? 0)) continue;
@@ -72,12 +100,11 @@ export async function readDeletedRuns(
     try {
       const batches = scanBatches({ file: lease.file, from, to: size, crc32c: context.crc32c });
       for await (const { bytes, start } of batches) {
-        if (batchLastOffset(bytes, start) >= deletedRunsEnd(options)) return deleted;
+        if (batchLastOffset(bytes, start) >= deletedRunsEnd(options)) return;
         deleted.apply(bytes, start);
       }
     } finally {
       lease.release();
     }
   }
-  return deleted;
 }

@@ -1,7 +1,7 @@
 // The facts about a partition that a start has from the checkpoints and the write-ahead log, before it opens the folder.
 
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
-import type { SegmentContext } from '../segment/segment.ts';
+import type { Segment, SegmentContext } from '../segment/segment.ts';
 import type { RecoveryReads } from './recovery-reads.ts';
 
 export interface OpenPartitionOptions {
@@ -35,3 +35,12 @@ export const durableEnd = ({ point, recoveryOffset }: OpenPartitionOptions): num
 /** A scan that ends below this offset has found damage. 0 if those records are deleted, because their segments may be gone. */
 export const syncedEnd = ({ syncedOffset = 0, logStartOffset }: OpenPartitionOptions): number =>
   syncedOffset > logStartOffset ? syncedOffset : 0;
+
+/** Offsets at which a batch of `segment` must end. The segment is not scanned yet, so its `nextOffset` is from the name of the next one. */
+export function knownEnds(segment: Segment, point: RecoveryPoint | undefined, syncedOffset = 0): number[] {
+  const ends = [segment.nextOffset];
+  if (point?.segment === segment.baseOffset && point.position > 0) ends.push(point.offset);
+  // Below the checkpoint, compaction may have removed the last batch of a run.
+  if (point !== undefined && syncedOffset > point.offset) ends.push(syncedOffset);
+  return ends;
+}

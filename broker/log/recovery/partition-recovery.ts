@@ -17,26 +17,27 @@ import {
   batchNewestTime,
   firstHole,
 } from '../../../common/protocol/record-batch.ts';
-import { loadAborted, removeOrphans } from './aborted-transactions.ts';
+import { loadAborted } from './aborted-transactions.ts';
 import { readTextIfAny } from '../files/atomic-file.ts';
 import { scanBatches, type ScanEnd, type ScannedBatch } from '../segment/batch-scan.ts';
-import { CorruptLogError } from '../corrupt-log.ts';
+import { CorruptLogError, DamagedLogError } from '../corrupt-log.ts';
 import { decodeLeaderEpochs, leaderEpochCheckpointName } from '../files/leader-epoch-checkpoint.ts';
 import type { PartitionLogState } from '../partition-log.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
-import { durableEnd, type OpenPartitionOptions, syncedEnd } from './partition-options.ts';
+import { durableEnd, knownEnds, type OpenPartitionOptions, syncedEnd } from './partition-options.ts';
 import { syncReadBytesMax } from './recovery-reads.ts';
 import { ScannedTail } from './scanned-tail.ts';
-import { Segment, segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
-import { finishSwaps, isLeftOver } from '../segment/segment-swap.ts';
+import { Segment, segmentBaseOffset } from '../segment/segment.ts';
+import { dropTruncated, finishDeletions, listNames, segmentsIn } from './segment-list.ts';
 import { newestSnapshot, removeSnapshots } from '../files/snapshot-files.ts';
 import { recoverLocalStart } from '../files/local-start-file.ts';
-import { type DeletedProducers, hasDeletedRuns, readDeletedRuns } from './deleted-producers.ts';
-
-/** Durable bytes of a partition are damaged. Its files stay unchanged, and it is not served. */
-export class DamagedLogError extends Error {
-  override readonly name = 'DamagedLogError';
-}
+import {
+  type DeletedProducers,
+  deletedProducersOf,
+  hasDeletedRuns,
+  readDeletedRuns,
+  removeDeleted,
+} from './deleted-producers.ts';
 
 export interface OpenedPartition extends PartitionLogState {
   /** The last checkpoint. If the log was truncated later, only the part that is still valid. */
@@ -65,49 +66,6 @@ interface Recovery {
   truncatedBytes: number;
   /** Files were renamed or removed. */
   namesChanged: boolean;
-}
-
-/** Finishes the swaps of compaction that a crash interrupted, then lists the files. Rejects with DamagedLogError, DiskError. */
-async function listNames(context: SegmentContext): Promise<readonly string[]> {
-  const list = (): string[] => context.disk.list(context.directory).map((entry) => entry.name);
-  const names = list();
-  if (!names.some(isLeftOver)) return names;
-  const damagedSwap = await finishSwaps(context, names);
-  if (damagedSwap !== undefined) throw new DamagedLogError(`${damagedSwap} was durable and is damaged`);
-  return list();
-}
-
-function segmentsIn(
-  names: readonly string[],
-  options: OpenPartitionOptions,
-): { readonly segments: Segment[]; readonly removed: boolean } {
-  const { context, clean, point } = options;
-  const bases = names
-    .map((name) => segmentBaseOffset(name, '.log'))
-    .filter((base) => base !== undefined)
-    .sort((a, b) => a - b);
-  let removed = removeOrphans(context, names, bases);
-  // The empty active segment of a checkpoint has no file, but must still be added, even before later segments. Otherwise the
-  // segment before it would become active and grow again, although it is not scanned and its indexes are trusted.
-  const empty =
-    point?.position === 0 && bases.some((base) => base < point.segment) && !bases.includes(point.segment)
-      ? point.segment
-      : undefined;
-  if (empty !== undefined) bases.splice(bases.filter((base) => base < empty).length, 0, empty);
-  const present = new Set(names);
-  const segments = bases.map((base, index) => {
-    const path = `${context.directory}/${segmentName(base)}.log`;
-    const size = base === empty ? 0 : context.files.use(path).size();
-    const segment = new Segment(context, base, size, bases[index + 1] ?? base);
-    // The last checkpoint synced the indexes of segments that were sealed by then. All other index files may be stale.
-    segment.sealed = index < bases.length - 1 && (clean || base < (point?.segment ?? 0));
-    segment.indexesSynced = segment.sealed;
-    const hasIndexes =
-      present.has(`${segmentName(base)}.index`) || present.has(`${segmentName(base)}.timeindex`);
-    if (hasIndexes && !segment.sealed && !clean && segment.removeIndexes()) removed = true;
-    return segment;
-  });
-  return { segments, removed };
 }
 
 function readEpochs({ context, point }: OpenPartitionOptions): LeaderEpochs {
@@ -159,7 +117,8 @@ async function scanFrom(
   start: { readonly position: number; readonly offset: number; readonly durableOffset: number },
   buffer: Uint8Array | undefined,
 ): Promise<TailEnd> {
-  const { context, reads } = recovery.options;
+  const { context, reads, point } = recovery.options;
+  const boundaries = knownEnds(segment, point, syncedEnd(recovery.options));
   const lease = context.files.lease(segment.logPath);
   const { crc32c } = context;
   segment.nextOffset = start.offset;
@@ -170,6 +129,7 @@ async function scanFrom(
       to: segment.size,
       crc32c,
       minOffset: start.offset,
+      boundaries,
       ...(buffer !== undefined && { buffer }),
     });
     let step = await scan.next();
@@ -320,28 +280,6 @@ function isExact(options: OpenPartitionOptions, active: Segment): boolean {
 }
 
 /**
- * Removes segments whose deletion was interrupted by a crash. Returns true if there were any.
- *
- * The new log start offset is durable before a segment below it is deleted, and only segments that a checkpoint covers are deleted.
- * So any other missing segment is lost data.
- */
-function finishDeletions(options: OpenPartitionOptions, segments: Segment[]): boolean {
-  const { logStartOffset, mayStartLater } = options;
-  const needed = segments.findLastIndex((segment) => segment.baseOffset <= logStartOffset);
-  const obsolete = segments.splice(0, Math.max(0, needed));
-  for (const segment of obsolete) segment.markDeleted();
-  const first = segments[0];
-  if (first === undefined || first.baseOffset <= logStartOffset || mayStartLater) return obsolete.length > 0;
-  if (durableEnd(options) > logStartOffset || syncedEnd(options) > 0)
-    throw new DamagedLogError(
-      `${first.logPath} is the first segment, but the log starts at ${logStartOffset}`,
-    );
-  // No checkpoint covers a record of this log. So the directory entry of the first segment did not reach the disk.
-  for (const segment of segments.splice(0)) segment.markDeleted();
-  return true;
-}
-
-/**
  * Returns the last checkpoint, lowered to the offset of a later truncation. The segment with the records before that offset is scanned
  * from its start: the disk may still have the truncated records behind them.
  */
@@ -364,17 +302,6 @@ function validPoint(
   };
 }
 
-/**
- * Removes all segments if a later truncation has removed them. Returns true if it did. If the partition has left the broker or was
- * restarted (`truncatedTo` is 0), segments of its former log could be among the new ones.
- */
-function dropTruncated({ isLogged, truncatedTo }: OpenPartitionOptions, segments: Segment[]): boolean {
-  if (segments.length === 0) return false;
-  if (truncatedTo > 0 && (!isLogged || segments[0]!.baseOffset <= truncatedTo)) return false;
-  for (const segment of segments.splice(0)) segment.markDeleted();
-  return true;
-}
-
 /** Returns true if lists of aborted transactions were rebuilt. Throws DamagedLogError and DiskError. */
 async function loadTransactions(
   options: OpenPartitionOptions,
@@ -392,15 +319,16 @@ async function loadTransactions(
 /** Opens the folder. Throws DamagedLogError and DiskError. */
 export async function openPartition(given: OpenPartitionOptions): Promise<OpenedPartition> {
   const { context } = given;
-  const listed = await listNames(context);
+  const listed = await listNames(given);
   const { offset: localStart, names } = recoverLocalStart(context, listed, given.truncatedTo);
   // The segments need only reach back to the local start.
   const logStartOffset = Math.max(given.logStartOffset, localStart);
   const options = { ...given, logStartOffset, point: validPoint(given, names) };
   const { segments, removed } = segmentsIn(names, options);
   const wasTruncated = dropTruncated(options, segments);
-  const deleted = hasDeletedRuns(options) ? await readDeletedRuns(options, segments) : undefined;
-  const hasDeleted = finishDeletions(options, segments);
+  const deleted = deletedProducersOf(options, names);
+  if (deleted !== undefined && hasDeletedRuns(options)) await readDeletedRuns(options, segments, deleted);
+  const hasDeleted = finishDeletions(options, segments, deleted);
   const hasRebuilt = await loadTransactions(given, segments, { names, end: durableEnd(options) });
   const namesChanged = hasDeleted || removed || wasTruncated || hasRebuilt || names.length < listed.length;
   if (segments.length === 0) {
@@ -445,7 +373,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
  * reused.
  */
 function restartAt(recovery: Recovery, segments: readonly Segment[], start: number): Segment[] {
-  for (const segment of segments) segment.markDeleted();
+  removeDeleted(segments, recovery.deleted);
   recovery.scanned.truncate(0);
   // The missing batches may have ended a transaction.
   recovery.producers.clear();

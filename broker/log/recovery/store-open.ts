@@ -16,12 +16,7 @@ import { type LoadedLog, LogStore, type LogStoreContext, type PartitionIdentity 
 import { readOffsetCheckpoint } from '../files/offset-checkpoint.ts';
 import { processInParallel } from '../../../common/flow/parallel-work.ts';
 import { deletedFolderName, isDeletedFolder, parsePartitionFolder } from '../files/partition-folder.ts';
-import {
-  DamagedLogError,
-  eagerIndexBytes,
-  type OpenedPartition,
-  openPartition,
-} from './partition-recovery.ts';
+import { eagerIndexBytes, type OpenedPartition, openPartition } from './partition-recovery.ts';
 import type { OpenPartitionOptions } from './partition-options.ts';
 import {
   type RecoveryPoint,
@@ -38,7 +33,13 @@ import { walKey } from '../wal/wal-history.ts';
 import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
 import { misplacedFolders, topicIdIn, withPresentNames } from './renamed-topics.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import type { DeletedProducers } from './deleted-producers.ts';
+import { DamagedLogError } from '../corrupt-log.ts';
+import {
+  type RecoveredLogs,
+  removeHeldSegments,
+  startWriteAhead,
+  syncsInFlight,
+} from './durable-recovery.ts';
 
 /** The quorum keeps the log of this topic, not the store. */
 const metadataTopic = '__cluster_metadata';
@@ -79,12 +80,8 @@ export interface OpenedStore {
   readonly replayedBatches: number;
 }
 
-interface Opening {
+interface Opening extends RecoveredLogs {
   readonly options: OpenStoreOptions;
-  readonly store: LogStore;
-  readonly checkpointer: Checkpointer;
-  readonly wasClean: boolean;
-  readonly points: ReadonlyMap<string, RecoveryPoint>;
   /** The file of the points is missing or damaged. The first start has written one before it accepted any record. */
   readonly lacksPoints: boolean;
   /** The names of misplaced folders, by the names that they should have. */
@@ -95,11 +92,8 @@ interface Opening {
   readonly truncations: ReadonlyMap<string, LoggedTruncations>;
   readonly reads: RecoveryReads;
   readonly scanned: Map<StoredPartition, ScannedTail>;
-  readonly deleted: Map<PartitionLog, DeletedProducers>;
   /** The last checkpoint of each log. A log that ends earlier has lost records. */
   readonly pointOf: Map<StoredPartition, RecoveryPoint>;
-  /** Logs whose torn tail was truncated. */
-  readonly truncatedTails: Set<StoredPartition>;
   /** Folders of unknown partitions by name, with their topic id if it is known. */
   readonly strays: Map<string, TopicId | undefined>;
   /** Partitions in the write-ahead log that the cluster does not place on this broker, without a deletion after their entries. */
@@ -109,8 +103,6 @@ interface Opening {
 
 /** Number of partitions that are opened in parallel. */
 const opensInFlight = 8;
-/** Number of partitions that a start or a stop syncs in parallel. Nothing else waits for the disk then. */
-const syncsInFlight = 10;
 
 /**
  * Collects what the checkpoints and the write-ahead log know about a folder. Checkpoints identify folders by name. So they are
@@ -334,43 +326,6 @@ async function openFolders(opening: Opening): Promise<void> {
   );
 }
 
-/**
- * Opens the write-ahead log for appends. After an unclean shutdown its entries are kept, if there is room after them, until
- * background checkpoints have synced the records to the segments. So the start need not wait for that.
- */
-async function startWriteAhead(opening: Opening, truncated: ReadonlySet<StoredPartition>): Promise<void> {
-  const { store, checkpointer, wasClean, options } = opening;
-  const { wal } = store;
-  const resumes = !wasClean && wal.canResume;
-  if (resumes) {
-    const unsynced = [...store.partitions()].filter(
-      (stored) => truncated.has(stored) || !isRecoverable(opening, stored),
-    );
-    await checkpointer.sync(unsynced, syncsInFlight);
-    if (unsynced.length > 0) await options.context.disk.syncDirectory(options.context.directory);
-    await wal.resume();
-    store.checkpointAsked = true;
-  } else {
-    if (!wasClean) await checkpointer.run(syncsInFlight);
-    await wal.reset(
-      opening.points.values().reduce((last, { walGroup = -1 }) => Math.max(last, walGroup), -1),
-    );
-  }
-  for (const stored of store.partitions()) {
-    const { log, acksAfter } = stored;
-    const synced = Math.min(log.recoveryPoint, log.writtenOffset) as Offset;
-    stored.durableOffset = resumes && acksAfter === 'write' ? synced : log.writtenOffset;
-  }
-}
-
-/** True if another recovery would restore this log as it is: all its records were synced or are in the write-ahead log. */
-function isRecoverable({ store, truncatedTails }: Opening, stored: StoredPartition): boolean {
-  const { log, acksAfter } = stored;
-  if (truncatedTails.has(stored)) return false;
-  const end = Math.max(log.recoveryPoint, store.wal.history.endOf(log.topicId, log.partition));
-  return acksAfter === 'write' || log.writtenOffset <= end;
-}
-
 /** Returns the last group of the write-ahead log from the marker of a clean shutdown. Undefined if there is none. Throws DiskError. */
 export function readClosedAt(disk: Disk, directory: string): number | undefined {
   const marker = readTextIfAny(disk, `${directory}/${cleanShutdownName}`) ?? '';
@@ -390,6 +345,38 @@ function namesOf({
   return mayHaveRenames === true
     ? { points: withPresentNames(points, known), lacksPoints, misplaced: misplacedFolders(context, known) }
     : { points, lacksPoints, misplaced: new Map() };
+}
+
+/** Resolves to the number of replayed batches. */
+async function recoverLogs(opening: Opening): Promise<number> {
+  const { store, options } = opening;
+  const { wal } = store;
+  await openFolders(opening);
+  for (const point of opening.points.values()) checkPresent(opening, point);
+  const replay = new StoreReplay(store, opening.deleted, {
+    find: (entry) => targetOf(opening, entry),
+    onDropped: ({ topicId, partition }) => dropStray(opening, topicId, partition),
+    onDamage: ({ log }, reason) => {
+      const logged = wal.history.endOf(log.topicId, log.partition);
+      const end = Math.max(logged, log.logEndOffset + 1);
+      opening.damaged.mark(log, { start: log.logStartOffset, end, reason, directory: folderOf(log) });
+    },
+  });
+  options.onStep?.(
+    () =>
+      `replaying the write-ahead log: ${replay.entries} entries are read, ${replay.appended} batches restored`,
+  );
+  await replay.run(wal.history.entries());
+  for (const stored of store.partitions()) checkEnd(opening, stored);
+  for (const stored of replay.truncated) {
+    const hadNone = opening.pointOf.get(stored)?.snapshot === -1;
+    if (!stored.log.closed)
+      await rebuildProducers(stored.log, hadNone ? stored.log.recoveryPoint : undefined);
+  }
+  for (const [log, deleted] of opening.deleted) if (deleted.isNeededBy(log)) await deleted.restore(log);
+  assumeCompactions(opening);
+  await startWriteAhead(opening, replay.truncated);
+  return replay.appended;
 }
 
 /** Opens the store. Rejects with DiskError, DamagedLogError and WalDamagedError. */
@@ -424,31 +411,11 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
     disk.remove(cleanPath);
     await disk.syncDirectory(directory);
   }
-  await openFolders(opening);
-  for (const point of opening.points.values()) checkPresent(opening, point);
-  const replay = new StoreReplay(store, opening.deleted, {
-    find: (entry) => targetOf(opening, entry),
-    onDropped: ({ topicId, partition }) => dropStray(opening, topicId, partition),
-    onDamage: ({ log }, reason) => {
-      const logged = wal.history.endOf(log.topicId, log.partition);
-      const end = Math.max(logged, log.logEndOffset + 1);
-      opening.damaged.mark(log, { start: log.logStartOffset, end, reason, directory: folderOf(log) });
-    },
+  const replayedBatches = await recoverLogs(opening).catch((error: unknown) => {
+    // The next attempt needs their space.
+    if (error instanceof DiskError && error.code === 'no-space') removeHeldSegments(opening);
+    throw error;
   });
-  options.onStep?.(
-    () =>
-      `replaying the write-ahead log: ${replay.entries} entries are read, ${replay.appended} batches restored`,
-  );
-  await replay.run(wal.history.entries());
-  for (const stored of store.partitions()) checkEnd(opening, stored);
-  for (const stored of replay.truncated) {
-    const hadNone = opening.pointOf.get(stored)?.snapshot === -1;
-    if (!stored.log.closed)
-      await rebuildProducers(stored.log, hadNone ? stored.log.recoveryPoint : undefined);
-  }
-  for (const [log, deleted] of opening.deleted) if (deleted.isNeededBy(log)) await deleted.restore(log);
-  assumeCompactions(opening);
-  await startWriteAhead(opening, replay.truncated);
   await forgetAbsent(opening);
   void store.folders.run();
   const { strays, damaged } = opening;
@@ -458,7 +425,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
     wasClean,
     strays: [...strays.keys()],
     damaged,
-    replayedBatches: replay.appended,
+    replayedBatches,
   };
 }
 

@@ -9,7 +9,7 @@
 // In memory, the old segments are replaced in one turn. For a while the new one is then read under its `.swap` name.
 
 import type { Disk } from '../../../common/port/disk.ts';
-import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
+import { batchBaseOffset, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { scanBatches } from './batch-scan.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { type Segment, segmentBaseOffset, type SegmentContext, segmentName } from './segment.ts';
@@ -65,7 +65,12 @@ const leftOver = /^\d{20}\.(log|index|timeindex|txnindex)\.(cleaned|swap|deleted
 export const isLeftOver = (name: string): boolean => leftOver.test(name);
 
 /** Returns the offset after the last batch of a `.swap` file, or undefined when the file is damaged. */
-async function endOf(context: SegmentContext, path: string, baseOffset: number): Promise<number | undefined> {
+async function endOf(
+  context: SegmentContext,
+  path: string,
+  baseOffset: number,
+  mayEndAt: (offset: number) => boolean,
+): Promise<number | undefined> {
   const { files, crc32c } = context;
   const lease = files.lease(path);
   try {
@@ -73,8 +78,13 @@ async function endOf(context: SegmentContext, path: string, baseOffset: number):
     let nextOffset = baseOffset;
     const scan = scanBatches({ file: lease.file, from: 0, to: size, crc32c, minOffset: baseOffset });
     let step = await scan.next();
-    for (; step.done !== true; step = await scan.next())
+    let followsGap = false;
+    for (; step.done !== true; step = await scan.next()) {
+      followsGap = batchBaseOffset(step.value.bytes, step.value.start) > nextOffset;
       nextOffset = batchLastOffset(step.value.bytes, step.value.start) + 1;
+    }
+    // With a raised base offset in its last batch, the file would replace later segments too.
+    if (followsGap && !mayEndAt(nextOffset)) return undefined;
     return step.value.kind === 'end' && step.value.position === size ? nextOffset : undefined;
   } finally {
     lease.release();
@@ -99,6 +109,7 @@ function renameAll(
 export async function finishSwaps(
   context: SegmentContext,
   names: readonly string[],
+  mayEndAt: (offset: number) => boolean = () => true,
 ): Promise<string | undefined> {
   const { disk, directory } = context;
   const left = names.filter(isLeftOver);
@@ -108,7 +119,7 @@ export async function finishSwaps(
   if (swaps.length > 0) await disk.syncDirectory(directory);
   for (const name of swaps) {
     const baseOffset = segmentBaseOffset(name, '.log.swap')!;
-    const end = await endOf(context, `${directory}/${name}`, baseOffset);
+    const end = await endOf(context, `${directory}/${name}`, baseOffset, mayEndAt);
     if (end === undefined) return `${directory}/${name}`;
     await finishSwap(context, names, { baseOffset, end });
   }

@@ -91,7 +91,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
   },
   {
     name: 'old segments return among those of a restarted log',
-    file: 'broker/log/recovery/partition-recovery.ts',
+    file: 'broker/log/recovery/segment-list.ts',
     find: 'truncatedTo > 0 && (!isLogged',
     replace: '(!isLogged',
     expects: staleRecord,
@@ -204,7 +204,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
   },
   {
     name: 'write-ahead entries of the previous run are dropped before a checkpoint covers them',
-    file: 'broker/log/recovery/store-open.ts',
+    file: 'broker/log/recovery/durable-recovery.ts',
     find: 'wal.resume()',
     replace: 'wal.reset()',
     expects: anyOf(lostAcknowledged, lostFirstSegment, gapBeforeWal),
@@ -212,7 +212,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
   },
   {
     name: 'records that exist only in the page cache are served after a crash',
-    file: 'broker/log/recovery/store-open.ts',
+    file: 'broker/log/recovery/durable-recovery.ts',
     find: 'await checkpointer.sync(unsynced, syncsInFlight);',
     replace: '',
     expects: anyOf(lostAcknowledged, gapBeforeWal),
@@ -238,12 +238,12 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: "  await disk.syncDirectory(log.directory);\n  if (log.closed || output.removed) return old;\n  output.enter('');\n  await disk.syncDirectory(log.directory);",
     replace: "  output.enter('');\n  await Promise.resolve();",
     expects: anyOf(lostKey, raisedStart, lostCheckpointed),
-    seed: 17_557,
+    seed: 17363,
   },
   {
     name: 'an interrupted swap is not finished',
-    file: 'broker/log/recovery/partition-recovery.ts',
-    find: 'await finishSwaps(context, names)',
+    file: 'broker/log/recovery/segment-list.ts',
+    find: 'await finishSwaps(context, names, mayEndAt)',
     replace: '(() => undefined as string | undefined)()',
     expects: anyOf(lostKey, raisedStart, lostCheckpointed),
     seed: 56,
@@ -277,7 +277,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: '|| this.#isLastOfProducer(batch)',
     replace: '',
     expects: /sequence of producer \d+/,
-    seed: 18350,
+    seed: 18528,
   },
   {
     name: 'compaction removes the newest record of a key and keeps the others',

@@ -1,0 +1,81 @@
+// The last step of a start. It makes the recovered logs durable enough that another crash gives the same result, and opens the
+// write-ahead log for appends.
+
+import type { Offset } from '../../../common/base/brand.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import type { Checkpointer } from '../checkpointer.ts';
+import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
+import type { LogStore } from '../log-store.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import type { StoredPartition } from '../stored-partition.ts';
+import type { DeletedProducers } from './deleted-producers.ts';
+
+export interface RecoveredLogs {
+  readonly store: LogStore;
+  readonly checkpointer: Checkpointer;
+  readonly wasClean: boolean;
+  readonly points: ReadonlyMap<string, RecoveryPoint>;
+  readonly deleted: Map<PartitionLog, DeletedProducers>;
+  /** Logs whose torn tail was truncated. */
+  readonly truncatedTails: Set<StoredPartition>;
+}
+
+/** Number of partitions that a start or a stop syncs in parallel. Nothing else waits for the disk then. */
+export const syncsInFlight = 10;
+
+/**
+ * Opens the write-ahead log for appends. After an unclean shutdown its entries are kept, if there is room after them, until
+ * background checkpoints have synced the records to the segments. So the start need not wait for that. It does wait if
+ * only the files of deleted runs have the state of some producers.
+ */
+export async function startWriteAhead(
+  logs: RecoveredLogs,
+  truncated: ReadonlySet<StoredPartition>,
+): Promise<void> {
+  const { store, checkpointer, wasClean } = logs;
+  const { wal } = store;
+  const resumes = !wasClean && wal.canResume;
+  if (resumes) {
+    const unsynced = [...store.partitions()].filter(
+      (stored) => truncated.has(stored) || !isRecoverable(logs, stored),
+    );
+    await checkpointer.sync(unsynced, syncsInFlight);
+    if (unsynced.length > 0) await store.context.disk.syncDirectory(store.context.directory);
+    await wal.resume();
+    store.checkpointAsked = true;
+  } else {
+    if (!wasClean) await checkpointer.run(syncsInFlight);
+    await wal.reset(logs.points.values().reduce((last, { walGroup = -1 }) => Math.max(last, walGroup), -1));
+  }
+  for (const stored of store.partitions()) {
+    const { log, acksAfter } = stored;
+    const synced = Math.min(log.recoveryPoint, log.writtenOffset) as Offset;
+    stored.durableOffset = resumes && acksAfter === 'write' ? synced : log.writtenOffset;
+  }
+  if (resumes && logs.deleted.values().some(({ heldSegments }) => heldSegments.length > 0))
+    await checkpointer.run(syncsInFlight).catch((error: unknown) => {
+      // A full disk needs the space of these segments.
+      if (!(error instanceof DiskError) || error.code !== 'no-space') throw error;
+    });
+  removeHeldSegments(logs);
+}
+
+/** True if another recovery would restore this log as it is: all its records were synced or are in the write-ahead log. */
+function isRecoverable({ store, truncatedTails }: RecoveredLogs, stored: StoredPartition): boolean {
+  const { log, acksAfter } = stored;
+  if (truncatedTails.has(stored)) return false;
+  const end = Math.max(log.recoveryPoint, store.wal.history.endOf(log.topicId, log.partition));
+  return acksAfter === 'write' || log.writtenOffset <= end;
+}
+
+/** Throws DiskError. */
+export function removeHeldSegments({ store, deleted }: RecoveredLogs): void {
+  for (const [log, { heldSegments }] of deleted) {
+    if (log.closed || heldSegments.length === 0) continue;
+    store.deletions.addFiles(
+      heldSegments.splice(0).flatMap((segment) => segment.markDeleted()),
+      0,
+    );
+    log.namesDirty = true;
+  }
+}

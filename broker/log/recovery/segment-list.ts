@@ -1,0 +1,103 @@
+// Decides which segment files of a folder belong to its log at a start. It finishes the swaps, deletions and truncations of whole
+// segments that a crash has interrupted.
+
+import { DamagedLogError } from '../corrupt-log.ts';
+import { finishSwaps, isLeftOver } from '../segment/segment-swap.ts';
+import { Segment, segmentBaseOffset, segmentName } from '../segment/segment.ts';
+import { removeOrphans } from './aborted-transactions.ts';
+import { type DeletedProducers, removeDeleted } from './deleted-producers.ts';
+import { durableEnd, type OpenPartitionOptions, syncedEnd } from './partition-options.ts';
+
+/** Our compaction ends a segment where the next one begins, unless that gap is too long for a batch. It stays behind the checkpoint. */
+function maySwapEndAt(
+  { point, truncatedTo, logStartOffset }: OpenPartitionOptions,
+  names: readonly string[],
+  end: number,
+): boolean {
+  if (point === undefined || truncatedTo <= end || end <= logStartOffset) return true;
+  const bases = [point.segment, ...names.map((name) => segmentBaseOffset(name, '.log') ?? -1)];
+  const later = bases.filter((base) => base >= end);
+  return later.includes(end) || (later.length > 0 && later.every((base) => base - end > 2 ** 31));
+}
+
+/** Finishes the swaps of compaction that a crash interrupted, then lists the files. Rejects with DamagedLogError, DiskError. */
+export async function listNames(options: OpenPartitionOptions): Promise<readonly string[]> {
+  const { context } = options;
+  const list = (): string[] => context.disk.list(context.directory).map((entry) => entry.name);
+  const names = list();
+  if (!names.some(isLeftOver)) return names;
+  const mayEndAt = (end: number): boolean => maySwapEndAt(options, names, end);
+  const damagedSwap = await finishSwaps(context, names, mayEndAt);
+  if (damagedSwap !== undefined) throw new DamagedLogError(`${damagedSwap} was durable and is damaged`);
+  return list();
+}
+
+export function segmentsIn(
+  names: readonly string[],
+  options: OpenPartitionOptions,
+): { readonly segments: Segment[]; readonly removed: boolean } {
+  const { context, clean, point } = options;
+  const bases = names
+    .map((name) => segmentBaseOffset(name, '.log'))
+    .filter((base) => base !== undefined)
+    .sort((a, b) => a - b);
+  let removed = removeOrphans(context, names, bases);
+  // The empty active segment of a checkpoint has no file, but must still be added, even before later segments. Otherwise the
+  // segment before it would become active and grow again, although it is not scanned and its indexes are trusted.
+  const empty =
+    point?.position === 0 && bases.some((base) => base < point.segment) && !bases.includes(point.segment)
+      ? point.segment
+      : undefined;
+  if (empty !== undefined) bases.splice(bases.filter((base) => base < empty).length, 0, empty);
+  const present = new Set(names);
+  const segments = bases.map((base, index) => {
+    const path = `${context.directory}/${segmentName(base)}.log`;
+    const size = base === empty ? 0 : context.files.use(path).size();
+    const segment = new Segment(context, base, size, bases[index + 1] ?? base);
+    // The last checkpoint synced the indexes of segments that were sealed by then. All other index files may be stale.
+    segment.sealed = index < bases.length - 1 && (clean || base < (point?.segment ?? 0));
+    segment.indexesSynced = segment.sealed;
+    const hasIndexes =
+      present.has(`${segmentName(base)}.index`) || present.has(`${segmentName(base)}.timeindex`);
+    if (hasIndexes && !segment.sealed && !clean && segment.removeIndexes()) removed = true;
+    return segment;
+  });
+  return { segments, removed };
+}
+
+/**
+ * Removes segments whose deletion was interrupted by a crash. Returns true if there were any.
+ *
+ * The new log start offset is durable before a segment below it is deleted, and only segments that a checkpoint covers are deleted.
+ * So any other missing segment is lost data.
+ */
+export function finishDeletions(
+  options: OpenPartitionOptions,
+  segments: Segment[],
+  deleted: DeletedProducers | undefined,
+): boolean {
+  const { logStartOffset, mayStartLater } = options;
+  const needed = segments.findLastIndex((segment) => segment.baseOffset <= logStartOffset);
+  const obsolete = segments.splice(0, Math.max(0, needed));
+  removeDeleted(obsolete, deleted);
+  const first = segments[0];
+  if (first === undefined || first.baseOffset <= logStartOffset || mayStartLater) return obsolete.length > 0;
+  if (durableEnd(options) > logStartOffset || syncedEnd(options) > 0)
+    throw new DamagedLogError(
+      `${first.logPath} is the first segment, but the log starts at ${logStartOffset}`,
+    );
+  // No checkpoint covers a record of this log. So the directory entry of the first segment did not reach the disk.
+  for (const segment of segments.splice(0)) segment.markDeleted();
+  return true;
+}
+
+/**
+ * Removes all segments if a later truncation has removed them. Returns true if it did. If the partition has left the broker or was
+ * restarted (`truncatedTo` is 0), segments of its former log could be among the new ones.
+ */
+export function dropTruncated({ isLogged, truncatedTo }: OpenPartitionOptions, segments: Segment[]): boolean {
+  if (segments.length === 0) return false;
+  if (truncatedTo > 0 && (!isLogged || segments[0]!.baseOffset <= truncatedTo)) return false;
+  for (const segment of segments.splice(0)) segment.markDeleted();
+  return true;
+}

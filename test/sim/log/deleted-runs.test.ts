@@ -1,0 +1,91 @@
+// A log remembers the producers of deleted records after repeated crashes, also if these records have bypassed the write-ahead log.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { segmentName } from '../../../broker/log/segment/segment.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { batchOfBytes } from '../../support/wire/batch.ts';
+import { boot } from '../crash/store-fixture.ts';
+import { Follower } from './follower.ts';
+
+const producersOf = ({ stored }: Follower): number[] =>
+  [...stored.log.producers.entries()].map(({ producerId }) => producerId).sort((a, b) => a - b);
+
+/** Each producer has one batch. A checkpoint covers the first one, and only the second one is large. */
+async function withDeleted(
+  bypassBytes: number,
+  { segmentBytes = 100, resumes = true } = {},
+): Promise<Follower> {
+  const follower = await Follower.start({ segmentBytes });
+  const { store } = follower.life.opened;
+  // With a free file, a start resumes the write-ahead log. Without one, it always runs a checkpoint.
+  if (resumes) {
+    await follower.fillWriteAheadFile();
+    await follower.checkpoint();
+  }
+  store.bypass.bytesMin = follower.topics.bypassBytes = bypassBytes;
+  for (const [producerId, bytes] of [500, 2_000, 500, 500].entries()) {
+    await follower.copy(
+      producerId,
+      0,
+      batchOfBytes(bytes, { producerId, producerEpoch: 0, baseSequence: 0 }),
+    );
+    if (producerId === 0) await follower.checkpoint();
+  }
+  await store.deleteRecordsBefore(follower.stored, 3 as Offset, 'delete-records');
+  return follower;
+}
+
+for (const bypassBytes of [1_000, Infinity])
+  test(`repeated crashes after DeleteRecords forget no producer (bypass from ${bypassBytes} bytes)`, async () => {
+    const follower = await withDeleted(bypassBytes);
+    for (const step of ['kill', 'kill', 'checkpoint', 'loseUnsynced'] as const) {
+      await follower[step]();
+      assert.deepEqual(producersOf(follower), [0, 1, 2, 3], step);
+      assert.equal(follower.disk.exists(`/data/t-0/${segmentName(1)}.log`), false);
+    }
+  });
+
+test('a second crash forgets no producer if the first one has torn the segment below the log start', async () => {
+  const follower = await withDeleted(1_000, { segmentBytes: 1 << 20, resumes: false });
+  await follower.loseUnsynced();
+  const known = producersOf(follower);
+  assert.ok(known.includes(1));
+  await follower.loseUnsynced();
+  assert.deepEqual(producersOf(follower), known);
+});
+
+test('a crash at any step of the recovery forgets no producer of a deleted run', async () => {
+  for (const crash of ['kill', 'loseUnsynced'] as const)
+    for (let step = 0, isCut = true; isCut; step++) {
+      const follower = await withDeleted(1_000);
+      follower.disk.cut();
+      const disk = (follower.disk = follower.disk.afterKill(follower.prng));
+      const cutAt = disk.effectCount + step;
+      const cut = Promise.withResolvers<boolean>();
+      disk.onDurableEffect(({ number }) => {
+        if (number !== cutAt) return 'go-on';
+        cut.resolve(true);
+        return 'cut-before';
+      });
+      isCut = await Promise.race([cut.promise, boot(disk, follower.topics, follower.prng).then(() => false)]);
+      await follower[crash]();
+      assert.deepEqual(producersOf(follower).slice(-3), [1, 2, 3], `${crash} at step ${step}`);
+    }
+});
+
+test('deleted runs give up their space if a start fails on a full disk', async () => {
+  const follower = await withDeleted(1_000, { resumes: false });
+  const { usedBytes } = follower.disk;
+  follower.damage = (disk) => void (disk.capacityBytes = usedBytes);
+  await assert.rejects(follower.kill(), { code: 'no-space' });
+  await follower.kill();
+  assert.equal(follower.stored.log.logEndOffset, 4);
+});
+
+test('a start that resumes the write-ahead log needs no space for deleted runs', async () => {
+  const follower = await withDeleted(1_000);
+  follower.damage = (disk) => void (disk.capacityBytes = disk.usedBytes);
+  await follower.kill();
+  assert.deepEqual(producersOf(follower), [0, 1, 2, 3]);
+});
