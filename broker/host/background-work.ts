@@ -1,6 +1,7 @@
 // Periodic background work: checkpoints, retention, compaction, the end of kept records, and the release of unused memory.
-// A pass starts only after the previous one has ended.
+// A pass starts only after the previous one has ended. A failed assertion ends the process; after another error, the pass runs again.
 
+import { AssertionError } from '../../common/base/assert.ts';
 import type { Offset } from '../../common/base/brand.ts';
 import type { BrokerConfig } from '../core/config/config-tables.ts';
 import type { StoredPartition } from '../log/stored-partition.ts';
@@ -152,6 +153,7 @@ export class BackgroundWork {
       const running = pass
         .run(waitMs)
         .catch((error: unknown) => {
+          if (error instanceof AssertionError) throw error;
           this.#options.ports.logger.error('background pass failed', {
             pass: pass.name,
             reason: String(error),

@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { test, type TestContext } from 'node:test';
 
+import { AssertionError } from '../../../../../common/base/assert.ts';
 import { silentLogger as logger } from '../../../../../common/port/logger.ts';
 import { RegistryClient } from '../../../../../common/schemas/registry-client.ts';
 import { avroRecord, MemoryRegistry } from '../../../../../test/sim/registry/memory-registry.ts';
+import { crashesDuring } from '../../../../../test/support/crashes.ts';
 import { callRegistry } from '../../../../../test/support/registry-call.ts';
 import { until } from '../../../../../test/support/until.ts';
 import type { RegistryResponse } from '../../rules/api.ts';
@@ -74,6 +76,18 @@ test('a request above the limit of pending ones gets 503, until the service has 
   assert.equal((await callRegistry(url, 'GET /subjects')).code, 503);
   answer.resolve({ status: 200, body: [] });
   assert.equal((await callRegistry(url, 'GET /subjects')).text, '[]');
+});
+
+test('a failed assertion in a request ends the process, and another error only gets 500', async (context) => {
+  const broken = new AssertionError('planted');
+  const errors = [new Error('other'), broken];
+  const listener = await listen({ handle: () => Promise.reject(errors.shift()) });
+  context.after(() => listener.close());
+  const crashes = await crashesDuring(async () => {
+    while (errors.length > 0)
+      assert.equal((await callRegistry(`http://127.0.0.1:${listener.port}`, 'GET /subjects')).code, 500);
+  });
+  assert.deepEqual(crashes, [broken]);
 });
 
 test("the other routes of Confluent's API are answered, or get a 404 that names the missing feature", async (context) => {

@@ -6,6 +6,7 @@ import type { Server, Socket } from 'node:net';
 import { fastify, type FastifyError, type FastifyInstance, type FastifyRequest } from 'fastify';
 
 import type { RegistryErrorJson } from '../../../../../common/admin-api/schema-registry.ts';
+import { AssertionError } from '../../../../../common/base/assert.ts';
 import type { Logger } from '../../../../../common/port/logger.ts';
 import type { TurnBudget } from '../../../../../common/port/turn-budget.ts';
 import {
@@ -126,7 +127,11 @@ function addRoutes(
             const sent = responseForSender(response, operation, request);
             send(reply, sent, await encodeInSlices(sent, budget));
           })
-          .catch((error: unknown) => reply.send(error));
+          .catch((error: unknown) => {
+            reply.send(error);
+            // Nobody handles this rejection, so it ends the process.
+            if (error instanceof AssertionError) throw error;
+          });
       },
     });
   app.post('/', (request, reply) => {
