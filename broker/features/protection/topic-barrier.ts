@@ -56,6 +56,10 @@ export class TopicBarrier {
     this.barrier = barrier;
     this.#dependencies = dependencies;
     this.#topic = topic;
+    assert(
+      topic.withheld?.values().every((from) => from === Infinity) ?? true,
+      'a topic has one barrier at a time',
+    );
     for (const partition of topic.image.partitions.keys()) {
       if (predecessorsOf(barrier, partition).length === 0) continue;
       const from = isNew ? this.#endBeforeChange(partition) : 0;

@@ -1,4 +1,4 @@
-// Asserts the invariants of the stored state of a fold. The controller checks each step of the driver, and each FoldPartitions request.
+// Asserts the invariants of the stored state of a fold. The controller checks each step of the driver, and each request that changes a fold.
 //
 // Only the change is checked, and not the state before it. After a failover, that state may come from the source cluster of a mirror.
 

@@ -185,7 +185,11 @@ function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold |
 export function reopeningRecords(topic: TopicImage, count: number, now: WallMs): MetadataRecord[] | ApiError {
   const { fold } = topic;
   if (fold === undefined) return [];
-  if (fold.phase === 'gone' && count >= topic.partitions.length) return foldRecords(topic, undone(fold), now);
+  if (fold.phase === 'gone' && count >= topic.partitions.length) {
+    const next = undone(fold);
+    assertFoldChange(fold, next);
+    return foldRecords(topic, next, now);
+  }
   return fold.phase === 'prepare' || isForwarding(fold) ? foldRunningError(topic.name, fold) : [];
 }
 

@@ -150,6 +150,13 @@ export class OffsetStore {
       }))
       .filter(({ partitions }) => partitions.length > 0);
     if (changes.length === 0) return { hasChanged: false, capped };
+    const ends = localEndsOf(wanted);
+    for (const { topicId, partitions } of changes)
+      for (const { partition, startOffset } of partitions)
+        assert(
+          startOffset <= ends.get(`${topicId}/${partition}`)!,
+          'no copied start offset is beyond the local end',
+        );
     this.#beginWrite(pass, groupId);
     const outcome = await stateWorker.reset(groupId, changes, { isCopy: true });
     // A pass that began during the reset may have compared with the old start offsets.
@@ -161,15 +168,16 @@ export class OffsetStore {
   }
 }
 
+const localEndsOf = (offsets: readonly OffsetToCopy[]): ReadonlyMap<string, number> =>
+  new Map(offsets.map(({ topicId, partition, endOffset }) => [`${topicId}/${partition}`, endOffset]));
+
 /** Checks the records that the coordinator is about to write: no offset is beyond the local end, or replaces a local commit. */
 function assertSafeCopy(
   { view }: GroupMachine,
   offsets: readonly OffsetToCopy[],
   records: readonly GroupRecord[],
 ): void {
-  const ends = new Map(
-    offsets.map(({ topicId, partition, endOffset }) => [`${topicId}/${partition}`, endOffset]),
-  );
+  const ends = localEndsOf(offsets);
   for (const record of records) {
     if (record.type !== 'OffsetCommit' || record.value === null) continue;
     const { group, topic, partition } = record.key;

@@ -101,7 +101,13 @@ export class ProduceValidation {
     const { clientId, connection } = produce.context;
     const sender = { principal: principalText(connection.principal), address: connection.remoteAddress };
     this.findings.add({ topic: topic.name, clientId, sender, fault });
-    if (outcome.kind === 'reported') return undefined;
+    if (outcome.kind === 'reported') {
+      assert(
+        faults.every(({ action }) => action === 'reported'),
+        'no batch passes with a fault that its topic refuses',
+      );
+      return undefined;
+    }
     if (outcome.kind === 'wrong') {
       const { message, records } = outcome;
       return produce.refuseBatch(topic, leader, data, { fault: 'invalid-record', message, records });
