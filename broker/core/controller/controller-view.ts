@@ -3,10 +3,12 @@
 import type { BrokerId, Offset, WallMs } from '../../../common/base/brand.ts';
 import type { UserScramCredentialRecord } from '../../../common/protocol/generated/record/user-scram-credential-record.ts';
 import type { ConfigCache } from '../config/config-cache.ts';
+import type { TopicConfig } from '../config/config-tables.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { OrderBarrier } from '../../../common/base/order-barrier.ts';
 import type { ConfigResource, ConfigValues } from '../metadata/configs.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
+import type { PartitionImage } from '../metadata/partition-image.ts';
 import type { TopicImage } from '../metadata/topics.ts';
 import type { ApiError } from './api-error.ts';
 
@@ -69,6 +71,9 @@ export interface FeatureRules {
   /** The values have passed the checks of the controller. */
   configError(view: ControllerView, values: ResourceValues): ApiError | undefined;
   configRecords(view: ControllerView, values: ResourceValues): MetadataRecord[];
+
+  /** True if a replica that may lack committed records may become the leader. `partition` can be newer than `topic`. */
+  electsUncleanly(config: TopicConfig, topic: TopicImage, index: number, partition: PartitionImage): boolean;
 
   /** They follow the records of each decision that has some. */
   decisionRecords(image: MetadataImage, records: readonly MetadataRecord[]): MetadataRecord[];

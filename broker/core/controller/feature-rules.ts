@@ -24,6 +24,7 @@ import {
   type FoldStepCommand,
   reopeningRecords,
 } from '../../features/folds/rules/partition-fold.ts';
+import { emptyingRecords, hasNothingToLose } from '../../features/folds/rules/hidden-elections.ts';
 import {
   decidePointNote,
   decidePointRequest,
@@ -101,5 +102,10 @@ export const featureRules: FeatureRules = {
   configError: (view, values) =>
     subscriptionError(values) ?? schemasConfigError(view, values) ?? tieredCompactionError(view, values),
   configRecords: formerlyTieredRecords,
-  decisionRecords: registryNoteRecords,
+  electsUncleanly: (config, topic, index, partition) =>
+    config.uncleanLeaderElectionEnable || hasNothingToLose(topic, index, partition),
+  decisionRecords: (image, records) => [
+    ...registryNoteRecords(image, records),
+    ...emptyingRecords(image, records),
+  ],
 };

@@ -12,7 +12,7 @@
 // A partition without a live member of ISR and ELR has no leader until one returns. Only `unclean.leader.election.enable` allows
 // another replica to lead, which may lose committed records. If all complete replicas are lost, that election waits for a replica that has
 // kept its disk. If several replicas run, it waits until their logs are compared (`automatic-election.ts`).
-// A partition that a fold has emptied and hidden does not need that setting (`hasNothingToLose`).
+// A feature may allow the election without that setting (`FeatureRules.electsUncleanly`).
 
 import { assert } from '../../../common/base/assert.ts';
 import type { BrokerId, PartitionId, TopicId, Uuid } from '../../../common/base/brand.ts';
@@ -22,7 +22,6 @@ import {
 } from '../../../common/protocol/generated/record/partition-change-record.ts';
 import { lossesFields, withLoss } from '../../../common/protocol/history/possible-losses.ts';
 import { brokerStateOf, type BrokersImage } from '../metadata/brokers.ts';
-import { closes, type FoldedTopic } from '../metadata/feature-records/fold.ts';
 import type { TopicConfig } from '../config/config-tables.ts';
 import {
   isReassigning,
@@ -204,17 +203,6 @@ function withLeader(partition: PartitionImage, wanted: WantedChange, facts: Part
     leaderRecoveryState: 1,
   };
 }
-
-/**
- * True if a fold has emptied and hidden the partition, and no complete replica can return. Its unclean election is automatic: an
- * administrator does not see it, but its remaining writers and the end of the fold need a leader.
- */
-export const hasNothingToLose = (
-  { fold }: FoldedTopic,
-  index: number,
-  { leader, eligibleLeaderReplicas }: PartitionImage,
-): boolean =>
-  fold?.phase === 'gone' && closes(fold, index) && leader === noLeader && eligibleLeaderReplicas.length === 0;
 
 /** The last leader comes first, because it probably has the longest log. */
 export const uncleanCandidatesOf = ({ lastKnownElr, replicas }: PartitionImage): readonly BrokerId[] => [

@@ -11,11 +11,12 @@ import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { partitionChanged, type PartitionImage } from '../metadata/partition-image.ts';
 import { storedTopics, type TopicImage } from '../metadata/topics.ts';
 import type { ControllerView } from './controller-view.ts';
-import { hasNothingToLose, partitionChange, type WantedChange } from './partition-change.ts';
+import { partitionChange, type WantedChange } from './partition-change.ts';
 
 export class PartitionChanges {
   readonly records: MetadataRecord[];
   readonly #configs: ControllerView['configs'];
+  readonly #rules: ControllerView['rules'];
   /** The image after the first records. Its partitions are those from before the decision. */
   readonly #image: MetadataImage;
   readonly #now: number;
@@ -24,9 +25,10 @@ export class PartitionChanges {
   readonly #changed = new Map<PartitionImage, PartitionImage>();
   #latest: { readonly name: string; readonly config: TopicConfig } | undefined;
 
-  constructor({ image, configs, now }: ControllerView, first: readonly MetadataRecord[] = []) {
+  constructor({ image, configs, rules, now }: ControllerView, first: readonly MetadataRecord[] = []) {
     this.records = [...first];
     this.#configs = configs;
+    this.#rules = rules;
     this.#now = now;
     const delta = new MetadataDelta(image);
     for (const record of first) delta.apply(record, image.lastContainedOffset);
@@ -63,9 +65,11 @@ export class PartitionChanges {
       brokers: this.#image.brokers,
       draining: this.#draining,
       now: this.#now,
-      config: hasNothingToLose(topic, index, image)
-        ? { ...config, uncleanLeaderElectionEnable: true }
-        : config,
+      config: {
+        minInsyncReplicas: config.minInsyncReplicas,
+        flushMode: config.flushMode,
+        uncleanLeaderElectionEnable: this.#rules.electsUncleanly(config, topic, index, image),
+      },
     });
     if (value === undefined) return image;
     this.records.push({ type: 'PartitionChangeRecord', value });

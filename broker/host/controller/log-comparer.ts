@@ -7,7 +7,8 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeReplicaApi } from '../../../common/protocol/generated/describe-replica.ts';
 import type { ConfigCache } from '../../core/config/config-cache.ts';
 import type { ComparedLogs, ReplicaReach } from '../../core/controller/automatic-election.ts';
-import { automaticCandidates, hasNothingToLose } from '../../core/controller/partition-change.ts';
+import { featureRules } from '../../core/controller/feature-rules.ts';
+import { automaticCandidates } from '../../core/controller/partition-change.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
 import { storedTopic, storedTopics, type TopicImage } from '../../core/metadata/topics.ts';
 import { processInParallel } from '../../../common/flow/parallel-work.ts';
@@ -97,9 +98,9 @@ export class LogComparer {
         leaderless.delete(id);
         return [];
       }
-      const { uncleanLeaderElectionEnable } = configs.topicConfig(image, topic.name);
+      const config = configs.topicConfig(image, topic.name);
       return topic.partitions.flatMap((partition, index) => {
-        if (!uncleanLeaderElectionEnable && !hasNothingToLose(topic, index, partition)) return [];
+        if (!featureRules.electsUncleanly(config, topic, index, partition)) return [];
         const candidates = partition.leader === noLeader ? automaticCandidates(partition, image.brokers) : [];
         return candidates.length === 0 ? [] : [{ topic, index, candidates }];
       });

@@ -127,6 +127,55 @@ export const missedRemoval = (actors: Actors): Promise<void> => missRemoval(acto
 export const missedRemovalAndTruncation = (actors: Actors): Promise<void> =>
   missRemoval(actors, ['uncommitted']);
 
+/** Broker 3 has all records of partition 1, but misses their deletion. The only other replica then loses its disk. */
+export async function staleReplicaOfHiddenPartition(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  const configs = { 'cleanup.policy': 'compact', 'min.insync.replicas': 1, 'caudal.fold.grace.ms': 600_000 };
+  const topic = await FoldingTopic.create(
+    actors,
+    [
+      [1, 2],
+      [2, 3],
+    ],
+    configs,
+  );
+  await topic.send({ partition: 1, value: 'deleted' });
+  await cluster.stop(3);
+  await topic.change(1, 'gone');
+  await topic.send({ partition: 0, value: null });
+  await cluster.stop(2);
+  cluster.erase(2);
+  await cluster.start([3]);
+  await cluster.start([2]);
+  await cluster.until(() => topic.leaderOf(1) === 3);
+  assert.equal(await topic.askGrowth(2), 'NONE');
+  await topic.until('undo');
+  await cluster.world.sleep(500);
+  assert.equal(await topic.send({ partition: 1, key: 'other', value: 'new' }), 1);
+  assert.deepEqual(await topic.values(1), ['new'], 'the reopened partition has only its new records');
+}
+
+/** Broker 3 has deleted the merged record of partition 1 only in memory when the power fails. */
+export async function leaderLosesDeletion(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  const topic = await FoldingTopic.create(actors, [[1], [3]], {
+    'cleanup.policy': 'compact',
+    'min.insync.replicas': 1,
+  });
+  await topic.send({ partition: 1, value: 'merged' });
+  await topic.change(1, 'drain');
+  cluster.machine(3).diskSlowness = 100_000;
+  await cluster.until(() => cluster.log(3, orders, 1).logStartOffset === 1);
+  await cluster.world.sleep(2_000);
+  assert.equal(cluster.replica(3, orders, 1).stored.pendingStarts, 1);
+  cluster.cutPower(3);
+  cluster.machine(3).diskSlowness = 1;
+  assert.equal(topic.fold!.phase, 'drain', 'the drain waits until the deletion is durable');
+  await cluster.start([3]);
+  await topic.until('gone');
+  assert.deepEqual(await topic.values(1), []);
+}
+
 /** The other brokers have the record of the phase, but learn only from the next controller that it is committed. */
 export async function controllerDiesAfterSteps(actors: Actors): Promise<void> {
   const { cluster } = actors;

@@ -25,6 +25,9 @@ export const stories: Readonly<Record<string, (actors: Actors) => Promise<void>>
   'a broker that has missed the removal of an index serves no deleted records': drains.missedRemoval,
   'a broker that has missed the removal of an index commits no old records':
     drains.missedRemovalAndTruncation,
+  'an unclean election of a hidden partition brings no deleted key back':
+    drains.staleReplicaOfHiddenPartition,
+  'a partition is hidden only when its leader has deleted the records durably': drains.leaderLosesDeletion,
   'a new controller continues a fold whose last step it has not seen': drains.controllerDiesAfterSteps,
   'a broker that has missed the end of a drain restores the retention of its sources':
     drains.missedEndOfDrain,

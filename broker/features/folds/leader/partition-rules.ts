@@ -54,7 +54,7 @@ export const withFoldRules = (
   leftoverOf(log, topic) {
     const { logEndOffset, epochs, partition } = log;
     if (logEndOffset < startOffsetOf(topic, partition)) return 'removed-partition';
-    // This broker has missed the removal.
+    // This broker has missed the removal, or a hidden partition has had an unclean election.
     if ((epochs.latest()?.epoch ?? Infinity) < firstLeaderEpochOf(topic, partition))
       return 'removed-partition';
     return usual.leftoverOf(log, topic);

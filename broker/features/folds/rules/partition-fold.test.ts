@@ -149,5 +149,11 @@ test('after the loss of the last disk, only hidden partitions get a leader witho
     cluster.heartbeat(1);
     const leaders = cluster.image.topics.visibleByName.get('t')!.partitions.map(({ leader }) => leader);
     assert.deepEqual(leaders, [-1, -1, -1, closedLeader, closedLeader, closedLeader], phase);
+    const { partitions } = cluster.image.topics.visibleByName.get('t')!;
+    assert.deepEqual(
+      cluster.fold.history.map(({ firstLeaderEpoch }) => firstLeaderEpoch),
+      partitions.map(({ leader, leaderEpoch }) => (leader < 0 ? 0 : leaderEpoch)),
+      'only the elected partitions give up their older logs',
+    );
   }
 });
