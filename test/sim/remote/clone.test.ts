@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
-import type { ObjectStore } from '../../../common/port/object-store.ts';
+import { type ObjectStore, ObjectStoreError } from '../../../common/port/object-store.ts';
 import { readers } from '../scenario/scenario-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
@@ -161,3 +161,30 @@ scenario('each broker of a clone gets its replicas from the bucket of the clone'
     [4, 2],
   ]);
 });
+
+for (const [file, form] of Object.entries({ 'a point file': /\/copies\//, 'an object': /\/\d{20}-\d{20}-/ }))
+  for (const fault of ['arrive late', 'arrive after a restart', 'are left by a crash'])
+    scenario(`a clone has all records if wrong bytes of ${file} ${fault}`, async (fixture) => {
+      const { cluster } = fixture;
+      await fill(fixture);
+      const own = prepareMachine(fixture, true);
+      own.ignoresChecksums = true;
+      let hit: string | undefined;
+      const damage = (): void =>
+        void own.objects.set(hit!, new Uint8Array(own.objects.get(hit!)?.length ?? 1));
+      const isLate = fault !== 'are left by a crash';
+      own.onRequest = (operation, key) => {
+        if (isLate && operation === 'put' && key.includes('/points/owner-')) damage();
+        if (hit !== undefined || operation !== (isLate ? 'put' : 'get') || !form.test(key)) return;
+        hit = key;
+        if (!isLate) damage();
+        if (fault !== 'arrive late') cluster.kill(4);
+        throw new ObjectStoreError('unavailable', 'the request has timed out');
+      };
+      let second = startClone(fixture);
+      await cluster.until(() => hit !== undefined);
+      if (fault !== 'arrive late') second = startClone(fixture);
+      await second.started;
+      assert.deepEqual(await second.client.read('plain'), ['a', 'b']);
+      assert.deepEqual(await second.client.read(orders), fixture.values);
+    });

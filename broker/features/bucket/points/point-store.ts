@@ -129,9 +129,15 @@ export class PointStore {
     );
   }
 
-  /** Stores a file of another cluster unchanged, for a clone. */
-  writeFile(key: string, content: Uint8Array, crc: number): Promise<void> {
-    return this.#options.retry(() => this.#put(key, [content], { bytes: content.length, crc }));
+  /** Stores a file of another cluster unchanged, for a clone. Each attempt has its own key. Resolves to the verified one. */
+  async writeFile(keyOf: (attempt: number) => string, content: Uint8Array, crc: number): Promise<string> {
+    const keys: string[] = [];
+    await this.#options.retry(() => {
+      keys.push(keyOf(keys.length));
+      return this.#put(keys.at(-1)!, [content], { bytes: content.length, crc });
+    });
+    for (const failed of keys.slice(0, -1)) await this.delete(failed);
+    return keys.at(-1)!;
   }
 
   /**
@@ -193,7 +199,7 @@ export class PointStore {
     return { ...parsePointKey(this.clusterId, key, content.length)!, mayBeReplaced };
   }
 
-  /** Writes the plan of a restore. If a late put may replace it, the plan moves to the next number. */
+  /** Writes the first point of a new owner, such as the plan of a restore. If a late put may replace it, it moves to the next number. */
   async writePlan(firstId: string, plan: RestorePoint): Promise<ListedPoint> {
     let written = await this.write(firstId, plan);
     while (written.mayBeReplaced) {
