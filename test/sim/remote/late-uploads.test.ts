@@ -1,8 +1,10 @@
 // A server that ignores checksums stores the wrong bytes of an upload that has timed out, after the broker has repeated that upload.
 
 import assert from 'node:assert/strict';
+import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { fill, takeOver } from './owner-fixture.ts';
 import { keysIn, loseAll, restore, served, takePoint } from './restore-fixture.ts';
 import { scenario, type TieredFixture } from './tiered-fixture.ts';
 
@@ -74,6 +76,31 @@ scenario(
     };
     await restore(fixture);
     assert.deepEqual(await served(fixture), fixture.values);
+  },
+  ignoringChecksums,
+);
+
+scenario(
+  'a late put does not damage the point with which a cluster takes its bucket back',
+  async (fixture) => {
+    const { cluster, bucket, admin } = fixture;
+    await fill(fixture);
+    await takeOver(fixture);
+    cluster.kill(4);
+    const arrive = delayPut(fixture, '/points/owner-000002');
+    const delay = bucket.onRequest;
+    // The cluster is lost before it has written another point.
+    bucket.onRequest = (operation, key) => {
+      delay(operation, key);
+      if (operation === 'put' && key.includes('/invalidations/'))
+        throw new ObjectStoreError('denied', 'cut off');
+    };
+    await assert.rejects(takeRestorePoint(admin.client, true), /cut off/);
+    loseAll(fixture);
+    bucket.onRequest = () => {};
+    arrive();
+    await restore(fixture);
+    assert.deepEqual(await served(fixture, 'plain'), ['a', 'b']);
   },
   ignoringChecksums,
 );

@@ -18,16 +18,18 @@ import { storedTopics } from '../../../core/metadata/topics.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { UnguardedAccess } from '../../bucket/bucket-link.ts';
 import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
-import type { PointWithContent } from '../../bucket/rules/invalid-parts.ts';
+import { pointFileRanges, type PointWithContent } from '../../bucket/rules/invalid-parts.ts';
 import type { InvalidatedPartition } from '../../bucket/rules/invalidation.ts';
+import { partitionPrefix } from '../../bucket/rules/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../bucket/rules/point-key.ts';
 import { writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
 import type { Takeback } from '../../bucket/rules/restore-notes.ts';
-import { highestEpochOf, partitionsWithObjects } from '../restore/object-listings.ts';
+import { listObjects, partitionsWithObjects } from '../restore/object-listings.ts';
 import { ForeignEpochs } from '../rules/points/foreign-epochs.ts';
 import { emptyPointOf } from '../rules/points/point-content.ts';
 import { topicNamesIn } from '../rules/restore/lost-records.ts';
+import { ofOtherHistories } from '../rules/restore/other-histories.ts';
 import { isAboutCluster } from '../rules/restored-metadata.ts';
 
 export interface GiveBackOrder {
@@ -56,6 +58,7 @@ function claimOf(order: GiveBackOrder, intact: readonly PointWithContent[], owne
 async function invalidateOthers(
   { ports, access, configs, image }: GiveBackOrder,
   intact: readonly PointWithContent[],
+  claim: RestorePoint,
   generation: number,
 ): Promise<Takeback['lowestEpochs']> {
   const { invalidations } = access;
@@ -71,14 +74,20 @@ async function invalidateOthers(
   const all = [...saved, ...listed, ...(await partitionsWithObjects(access, access.points.clusterId))];
   const keepMs = configs.brokerConfig(image).caudalKeptRecordsMs;
   const inPoints = Map.groupBy(saved, partitionKey);
+  const inAllPoints = Map.groupBy(
+    intact.flatMap(({ point }) => point.partitions),
+    partitionKey,
+  );
+  const ownLogs = new Map(claim.partitions.map((one) => [partitionKey(one), one]));
   const foreignEpochs = new ForeignEpochs(image, generation);
   const endEpochs = new Map<TopicId, Map<number, number>>();
   const invalidate = async (partition: InvalidatedPartition): Promise<void> => {
     const { topicId, index } = partition;
     const key = partitionKey(partition);
+    const objects = await listObjects(access, partitionPrefix(access.points.clusterId, topicId, index), 0);
     // A mirror of the other cluster may have raised its epochs by many jumps.
     const highest = Math.max(
-      await highestEpochOf(access, access.points.clusterId, partition),
+      objects.reduce((epoch, { leaderEpoch }) => Math.max(epoch, leaderEpoch), -1),
       ...(inPoints.get(key) ?? []).map(({ epochs }) => epochs.at(-1)?.epoch ?? -1),
     );
     const { firstEpoch, endEpoch } = foreignEpochs.of(partition, highest);
@@ -86,8 +95,17 @@ async function invalidateOthers(
     const topic = names.get(topicId) ?? (await invalidations.topicName(topicId, listed));
     const place = { topicId, index, topic, sinceMs: ports.clock.wall() };
     await invalidations.write({ ...place, firstEpoch, endEpoch, offset: 0 }, keepMs);
-    for (const note of foreignEpochs.outdatedNotes(partition, known.get(key) ?? []))
-      await invalidations.delete(note);
+    const notes = known.get(key) ?? [];
+    const outdated = foreignEpochs.outdatedNotes(partition, notes);
+    const log = ownLogs.get(key);
+    // The other cluster may have restored a history that this one had left, and deleted the notes of those records.
+    if (log !== undefined && generationOf(image) > 0) {
+      const ranges = [...(inAllPoints.get(key) ?? []).flatMap(pointFileRanges), ...objects];
+      const noted = notes.filter((note) => !outdated.includes(note));
+      for (const missing of ofOtherHistories(log, { ranges, noted, isReturn: true }))
+        await invalidations.write({ ...place, ...missing }, keepMs);
+    }
+    for (const note of outdated) await invalidations.delete(note);
   };
   await processInParallel(
     new Map(all.map((one) => [partitionKey(one), one])).values(),
@@ -106,6 +124,10 @@ export async function claimBucket(
   const owner = ownerName(generation, ports.random.uint32());
   const number = Math.max(restoreStateOf(image).begun, ...points.map((one) => one.number)) + 1;
   const intact = await readPoints(access.points, points);
-  const claim = await access.points.write(pointId(owner, number), claimOf(order, intact, owner));
-  return { claim, takeback: { generation, lowestEpochs: await invalidateOthers(order, intact, generation) } };
+  const point = claimOf(order, intact, owner);
+  const claim = await access.points.writePlan(pointId(owner, number), point);
+  return {
+    claim,
+    takeback: { generation, lowestEpochs: await invalidateOthers(order, intact, point, generation) },
+  };
 }

@@ -11,10 +11,12 @@ import { invalidKeepMsDefault } from '../../../core/config/tables/broker-bucket-
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { pointFileRanges } from '../../bucket/rules/invalid-parts.ts';
 import type { InvalidatedPartition, Invalidation } from '../../bucket/rules/invalidation.ts';
+import { partitionPrefix } from '../../bucket/rules/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import { LostRecords, type RecordsInBucket, topicNamesIn } from '../rules/restore/lost-records.ts';
+import { ofOtherHistories, wasLeft } from '../rules/restore/other-histories.ts';
 import type { PlanDraft } from '../rules/restore/plan-draft.ts';
-import { highestEpochOf, partitionsWithObjects } from './object-listings.ts';
+import { highestEpochOf, listObjects, partitionsWithObjects } from './object-listings.ts';
 import type { RestoreRun } from './restore-run.ts';
 
 export interface RestoreInvalidationsOrder extends PlanDraft {
@@ -60,14 +62,19 @@ export async function writeRestoreInvalidations(
     partitionKey,
   );
   const knownByPartition = Map.groupBy(knownInvalidations, partitionKey);
+  const isReturn = wasLeft(chosen.point.timeMs, chosen.points);
   const invalidationsOf = async (records: RecordsInBucket): Promise<Invalidation[]> => {
     switch (lost.fateOf(records)) {
       case 'restored': {
         const key = partitionKey(records);
         const own = lost.ofRestored(records);
-        const ranges = (savedByPartition.get(key) ?? []).flatMap(pointFileRanges);
-        const noted = [...own, ...(knownByPartition.get(key) ?? [])];
-        return [...own, ...lost.ofOtherHistories(records, ranges, noted)];
+        const known = knownByPartition.get(key) ?? [];
+        const needsObjects = records.mayHaveObjects && (isReturn || lost.undone(known).length > 0);
+        const prefix = partitionPrefix(chosen.clusterId, records.topicId, records.index);
+        const objects = needsObjects ? await listObjects(run, prefix, 0) : [];
+        const ranges = [...(savedByPartition.get(key) ?? []).flatMap(pointFileRanges), ...objects];
+        const noted = [...own, ...known];
+        return [...own, ...ofOtherHistories(lost.logOf(records), { ranges, noted, isReturn })];
       }
       case 'purged':
         return [];

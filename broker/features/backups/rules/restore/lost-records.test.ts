@@ -44,19 +44,6 @@ test('a tiered log always loses its tail, and later epochs only if an object has
   assert.deepEqual(lostRecords({ isTiered: true }, 4).ofRestored(records), [tail, missed]);
 });
 
-test('a point file of another history stays invalid when the restore undoes its invalidation', () => {
-  const ranges = [
-    { leaderEpoch: 2, baseOffset: 100, endOffset: 200 },
-    { leaderEpoch: 3, baseOffset: 0, endOffset: 500 },
-  ];
-  const needed = { firstEpoch: 2, endEpoch: 3, offset: 0 };
-  const missingBeside = (noted: typeof needed) =>
-    lostRecords().ofOtherHistories(nothing, ranges, [tail, noted]);
-  assert.deepEqual(missingBeside({ ...needed, endEpoch: 4 }), [needed]);
-  assert.deepEqual(missingBeside({ ...needed, offset: 101 }), [needed]);
-  assert.deepEqual(missingBeside({ ...needed, offset: 100 }), []);
-});
-
 test('a partition that the point lacks loses all its epochs, also those beyond the jump', () => {
   const lost = lostRecords();
   const records = { ...nothing, index: 1 };

@@ -26,11 +26,8 @@ import {
   type InvalidatedPartition,
   type Invalidation,
   invalidationsOfNewEpoch,
-  invalidFrom,
   isUndone,
   type ListedInvalidation,
-  lowestInvalidations,
-  overlapInvalidation,
 } from '../../../bucket/rules/invalidation.ts';
 import { imageOf, partitionKey, type RestorePoint } from '../../../bucket/rules/point-format.ts';
 import type { PlanDraft } from './plan-draft.ts';
@@ -69,7 +66,7 @@ export class LostRecords {
   /** Returns only invalidations that may affect an object or a point file, because each one costs a request. */
   ofRestored(records: RecordsInBucket): Invalidation[] {
     const { inPointFiles, mayHaveObjects } = records;
-    const log = this.#restored.get(partitionKey(records))!;
+    const log = this.logOf(records);
     const { saved: oldLog, highestEpoch } = this.#found.get(partitionKey(records))!;
     const { epoch, startOffset } = log.epochs.at(-1)!;
     assert(
@@ -96,25 +93,9 @@ export class LostRecords {
     return mayAffectObject || affectsFile(missedEpochs) ? [...invalidations, missedEpochs] : invalidations;
   }
 
-  /**
-   * After several restores, even an older point may belong to another history. Returns the invalidations for those `ranges` of a
-   * restored partition that its log contradicts, unless one of `noted` has them and still holds. The review after the next point
-   * would be too late: the log forgets its epochs when its start moves.
-   */
-  ofOtherHistories(
-    partition: InvalidatedPartition,
-    ranges: readonly EpochRange[],
-    noted: readonly Invalidation[],
-  ): Invalidation[] {
-    const log = this.#restored.get(partitionKey(partition))!;
-    const holding = noted.filter((one) => !isUndone(one, log));
-    const missing = ranges.flatMap((range) => {
-      const needed = overlapInvalidation(range, log);
-      if (needed === undefined) return [];
-      const from = invalidFrom(needed, range);
-      return holding.some((one) => affects(one, range) && one.offset <= from) ? [] : needed;
-    });
-    return lowestInvalidations(missing);
+  /** The new log of a restored partition. */
+  logOf(partition: InvalidatedPartition): SavedPartition {
+    return this.#restored.get(partitionKey(partition))!;
   }
 
   /**
