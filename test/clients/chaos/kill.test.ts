@@ -35,6 +35,7 @@ import {
   type Target,
 } from './fleet.ts';
 import { type Anomaly, History } from '../../support/history/history.ts';
+import { until } from '../../support/until.ts';
 import { Observer } from './observer.ts';
 import { Restarts } from './restarts.ts';
 import { TopicChurn } from './topic-churn.ts';
@@ -149,6 +150,17 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
     }
   }
 
+  /** Describes what has happened too seldom for the checks to prove anything. */
+  function missingWork(): string[] {
+    const missing = writers
+      .filter(({ acknowledged }) => acknowledged < kills * recordsPerKillMin)
+      .map(({ name, acknowledged, words }) => `${name} got ${acknowledged} records through:\n${words}`);
+    if (observer.recordsDeleted === 0) missing.push('no records were deleted');
+    if (observer.producerIds.length <= kills) missing.push(`${observer.producerIds.length} producer ids`);
+    if (churn.lives <= kills / 10) missing.push(`the churned topic was created ${churn.lives} times`);
+    return missing;
+  }
+
   function assertAllRunning(): void {
     for (const member of [...writers, ...readers])
       assert.ok(member.running, `${member.name} ended:\n${member.words}`);
@@ -157,16 +169,16 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
   test('the broker starts after each kill, and all clients continue', {
     timeout: 4 * patienceMs + kills * 15_000,
   }, async () => {
-    // The first deletion needs enough records, and a restart must follow it.
-    let hasDeleted = false;
-    for (let round = 1; restarts.kills < kills || !hasDeleted; round++) {
+    // The short lives of the broker may be too few for the work. A restart must follow it.
+    let hasWorked = false;
+    for (let round = 1; restarts.kills < kills || !hasWorked; round++) {
       if (restarts.kills >= kills)
-        await eventually(
-          async () => observer.recordsDeleted,
-          (count) => count > 0,
+        await until(
+          () => missingWork().join('\n'),
+          () => missingWork().length === 0,
         );
       await sleep(random.between(lifeMs.min, lifeMs.max));
-      hasDeleted = observer.recordsDeleted > 0;
+      hasWorked = missingWork().length === 0;
       if (round % stopEvery === 0) await restarts.stop();
       else await restarts.kill();
       const early = round % earlyEvery === 0 ? random.between(1, 3) : 0;
@@ -181,13 +193,7 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
 
   test('writers complete the records in flight', { timeout: 2 * patienceMs }, async () => {
     await Promise.all(writers.map((writer) => writer.finish(patienceMs)));
-    for (const { name, acknowledged, failures, words } of writers) {
-      assert.equal(failures, 0, `${name}:\n${words}`);
-      assert.ok(
-        acknowledged >= kills * recordsPerKillMin,
-        `${name} got ${acknowledged} records through:\n${words}`,
-      );
-    }
+    for (const { name, failures, words } of writers) assert.equal(failures, 0, `${name}:\n${words}`);
   });
 
   test('readers reach the end of each log', { timeout: 3 * patienceMs }, async () => {
@@ -221,14 +227,11 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
     await mustHold(`CAUDAL_SEED=${seed}`, () => assert.deepEqual(anomalies, []));
   });
 
-  test('deleted records and topics stay deleted', () => {
-    assert.ok(observer.recordsDeleted > 0, 'records were deleted');
+  test('deleted topics stay deleted', () => {
     assert.deepEqual(churn.faults, []);
-    assert.ok(churn.lives > kills / 10, `the churned topic was created ${churn.lives} times`);
   });
 
   test('producer ids never repeat', () => {
-    assert.ok(observer.producerIds.length > kills, `${observer.producerIds.length} producer ids`);
     assert.equal(new Set(observer.producerIds).size, observer.producerIds.length);
     for (const [id, owners] of auditor.producerIds) {
       assert.equal(owners.size, 1, `producer id ${id} belongs to ${[...owners].join(' and ')}`);

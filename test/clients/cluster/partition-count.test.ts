@@ -188,6 +188,21 @@ function testForm(form: Form): void {
     await configure('caudal.ordering', 'strict');
   }
 
+  /** A producer learns of them only when it refreshes its metadata. */
+  async function untilNewPartitionsAreUsed(): Promise<void> {
+    const group = steady[0]!;
+    for (const { name } of writers)
+      await until(
+        () => `${name} writes to no new partition`,
+        async () => {
+          await group.untilRead(writers);
+          return group.places
+            .entries()
+            .some(([value, { partition }]) => value.startsWith(`${name}/`) && partition >= 4);
+        },
+      );
+  }
+
   async function foldAndUndo(): Promise<void> {
     await withBacklog(() => fold(4), false);
     await untilOrderIsKept();
@@ -223,6 +238,7 @@ function testForm(form: Form): void {
   test('real clients lose nothing while a topic grows and folds', async (t) => {
     await begin();
     await grow();
+    await untilNewPartitionsAreUsed();
     if (isFull) await foldAndUndo();
     const beganAt = performance.now();
     const sentBefore = sentRecords();
@@ -257,10 +273,6 @@ function testForm(form: Form): void {
       assert.equal(partition % 4, places.get(value.replace(/:\d+$/, ':0'))!.partition, value);
       assert.ok(partition < 4 || offset < ends[partition - 4]!, `${value} is in a closed partition`);
     }
-    for (const { name } of writers)
-      assert.ok(
-        places.entries().some(([value, { partition }]) => value.startsWith(`${name}/`) && partition >= 4),
-      );
     t.diagnostic(`${places.size} records, ${all().length} groups, ${kills} kills`);
   });
 

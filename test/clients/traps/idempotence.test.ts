@@ -14,6 +14,7 @@ import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { ConnectionClosed } from '../../support/wire/connection.ts';
 import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
+import { until } from '../../support/until.ts';
 
 const broker = brokerOfFile();
 const mib = 1_048_576;
@@ -150,14 +151,22 @@ class Writer {
 
 const stopRounds = onKafka ? 3 : 20;
 
-test(`${stopRounds} shutdowns cause only retriable errors, and each record is stored once`, async () => {
+test(`${stopRounds} shutdowns cause only retriable errors, and each record is stored once`, async (t) => {
   const topics = [await broker().topic(), await broker().topic(), await broker().topic()];
   const writers = topics.map((topic) => new Writer(topic));
+  t.after(() => Promise.allSettled(writers.map((writer) => writer.stop())));
+  const untilAllWrite = (): Promise<void> => {
+    const before = writers.map(({ acknowledged }) => acknowledged);
+    return until('each writer gets an acknowledgement', () =>
+      writers.every(({ acknowledged }, at) => acknowledged > before[at]!),
+    );
+  };
   for (let round = 0; round < stopRounds; round++) {
+    await untilAllWrite();
     await sleep(80);
     await broker().restart('stop');
   }
-  await sleep(300);
+  await untilAllWrite();
   for (const [index, writer] of writers.entries()) {
     const codes = await writer.stop();
     const allowed = [
@@ -171,7 +180,6 @@ test(`${stopRounds} shutdowns cause only retriable errors, and each record is st
       codes.filter((code) => !allowed.slice(0, onKafka ? 4 : 2).includes(code)),
       [],
     );
-    assert.ok(writer.acknowledged > stopRounds);
     const read = await broker().client.readAll(topics[index]!);
     const values = read.map(({ value }) => Buffer.from(value!).toString());
     const expected = Array.from({ length: read.length }, (_, number) => `${number}`);

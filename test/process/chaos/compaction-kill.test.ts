@@ -19,6 +19,7 @@ import { WireClient } from '../../support/wire/client.ts';
 import { batchesOf } from '../../support/wire/responses.ts';
 import { recordsOfBatch } from '../../sim/log/compaction-fixture.ts';
 import { mustHold } from '../../support/violation.ts';
+import { patienceMs } from '../../support/patience.ts';
 
 const kills = scaled(10);
 const seed = freshSeed();
@@ -116,7 +117,10 @@ test(`a compacted topic survives ${kills} kills of the broker, seed ${seed}`, as
     await admin.createTopic(topic, { partitions, configs });
     await admin.close();
     const writers = Array.from({ length: partitions }, (_, index) => new Writer(prng.fork(), index));
-    for (let kill = 0; kill < kills; kill++) {
+    let deadline = Infinity;
+    for (let kill = 0; kill < kills || removed <= kills * keys; kill++) {
+      if (kill === kills) deadline = performance.now() + patienceMs;
+      assert.ok(performance.now() < deadline, `compaction removed only ${removed} records`);
       const clients = await Promise.all(writers.map(() => WireClient.connect(broker.bootstrap)));
       const before = writers.map(({ acknowledged }) => acknowledged);
       const running = writers.map((writer, at) => writer.run(clients[at]!));
@@ -137,7 +141,6 @@ test(`a compacted topic survives ${kills} kills of the broker, seed ${seed}`, as
       }
       await client.close();
     }
-    assert.ok(removed > kills * keys, `compaction removed only ${removed} records`);
     t.diagnostic(`${writers.map(({ end }) => end).join(', ')} records written, at least ${removed} removed`);
   } finally {
     await broker.remove();

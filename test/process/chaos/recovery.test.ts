@@ -21,6 +21,7 @@ import { scaled } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { mustHold } from '../../support/violation.ts';
+import { until } from '../../support/until.ts';
 
 const megabytes = scaled(256);
 const seed = freshSeed();
@@ -100,8 +101,8 @@ describe(`kills while ${megabytes} MB are recovered, seed ${seed}`, () => {
   }
 
   /** Polls the probes and the client port during a start. When the broker is ready, the port must be open. */
-  async function watch(until: AbortSignal): Promise<void> {
-    while (!until.aborted) {
+  async function watch(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
       const wasOpen = await acceptsClients(broker.bootstrap);
       const ready = await statusOf(`http://${broker.admin}/readyz`);
       const isOpen = await acceptsClients(broker.bootstrap);
@@ -133,22 +134,30 @@ describe(`kills while ${megabytes} MB are recovered, seed ${seed}`, () => {
     let interrupted = 0;
     for (let kills = 0; kills < killsWanted; kills++) {
       if (kills % 4 === 0) await writeAndKill(kills / 4);
-      const starting = start().then(
-        () => true,
-        () => false,
-      );
-      await sleep(random.between(Math.floor(undisturbedMs / 4), Math.ceil(undisturbedMs)));
-      await broker.kill();
-      if (!(await starting)) interrupted++;
-      // On a busy machine, the process may have started only after the kill.
-      await broker.kill();
+      if (await killDuringStart(undisturbedMs)) interrupted++;
     }
+    // The first recovery may have been so much slower than the others that each kill came too late.
+    await until('a kill interrupts a start', async () => {
+      if (interrupted === 0 && (await killDuringStart(startMs))) interrupted++;
+      return interrupted > 0;
+    });
     await start();
-    t.diagnostic(
-      `${interrupted} of ${killsWanted} starts were interrupted; the last took ${startMs.toFixed(0)} ms`,
-    );
-    assert.ok(interrupted > 0, 'no start was interrupted');
+    t.diagnostic(`${interrupted} starts were interrupted; the last took ${startMs.toFixed(0)} ms`);
   });
+
+  /** Returns true if the kill came before the broker was ready. */
+  async function killDuringStart(expectedMs: number): Promise<boolean> {
+    const starting = start().then(
+      () => false,
+      () => true,
+    );
+    await sleep(random.between(Math.floor(expectedMs / 4), Math.ceil(expectedMs)));
+    await broker.kill();
+    const isInterrupted = await starting;
+    // On a busy machine, the process may have started only after the kill.
+    await broker.kill();
+    return isInterrupted;
+  }
 
   /** Writes a record to each partition and kills the broker, so that there is more to recover. */
   async function writeAndKill(round: number): Promise<void> {
@@ -200,9 +209,12 @@ describe(`kills while ${megabytes} MB are recovered, seed ${seed}`, () => {
     cluster.close();
   });
 
-  test('a recovering broker is alive, not ready, and accepts no clients', (t) => {
+  test('a recovering broker is alive, not ready, and accepts no clients', async (t) => {
+    await until('a probe sees a recovery', async () => {
+      if (seen.recovering === 0) await broker.kill().then(start);
+      return seen.recovering > 0;
+    });
     t.diagnostic(`${seen.recovering} probes of a recovering broker`);
-    assert.ok(seen.recovering > 0, 'no probe saw the recovery');
     assert.equal(seen.readyAndClosed, 0, 'ready without an open port');
   });
 });

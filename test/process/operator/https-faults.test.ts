@@ -170,6 +170,24 @@ test('broken and missing responses become KubeErrors in time, and leave no conne
   }
 });
 
+/** Goes on until there were enough faults. Their rate varies, because each 429 pauses the operator for up to three seconds. */
+async function changeTopics(): Promise<void> {
+  const prng = new Prng(seed);
+  const end = performance.now() + patienceMs;
+  for (let act = 0; act < 200 || plan.total <= 30; act++) {
+    assert.ok(performance.now() < end, `only ${plan.total} faults after ${act} changes`);
+    const place = { collection: topicCollection, namespace: 'red', name: `topic-${prng.below(20)}` };
+    const there = storage.get(place);
+    const { apiVersion, kind } = topics;
+    const metadata = { namespace: place.namespace, name: place.name };
+    if (there === undefined)
+      storage.create(place, { apiVersion, kind, metadata, spec: { value: `${act}` } } as never);
+    else if (prng.chance(0.3)) storage.remove(place);
+    else storage.merge(place, { spec: { value: `${act}` } });
+    await new Promise((resolve) => setTimeout(resolve, 40));
+  }
+}
+
 test('all objects are correct after the operator ran through faults over real sockets', {
   timeout: 3 * patienceMs,
 }, async (t) => {
@@ -204,18 +222,7 @@ test('all objects are correct after the operator ran through faults over real so
   });
   operator.start();
   plan.healed = false;
-  const prng = new Prng(seed);
-  for (let act = 0; act < 200; act++) {
-    const place = { collection: topicCollection, namespace: 'red', name: `topic-${prng.below(20)}` };
-    const there = storage.get(place);
-    const { apiVersion, kind } = topics;
-    const metadata = { namespace: place.namespace, name: place.name };
-    if (there === undefined)
-      storage.create(place, { apiVersion, kind, metadata, spec: { value: `${act}` } } as never);
-    else if (prng.chance(0.3)) storage.remove(place);
-    else storage.merge(place, { spec: { value: `${act}` } });
-    await new Promise((resolve) => setTimeout(resolve, 40));
-  }
+  await changeTopics();
   plan.healed = true;
   const wanted = (): string[] =>
     storage.list(topicCollection).map((object) => {
@@ -234,5 +241,4 @@ test('all objects are correct after the operator ran through faults over real so
     await new Promise((resolve) => setTimeout(resolve, 50));
   assert.deepEqual(found().sort(), wanted().sort());
   t.diagnostic(`${plan.total} faults: ${JSON.stringify(Object.fromEntries(plan.counts))}`);
-  assert.ok(plan.total > 30, `${plan.total} faults`);
 });

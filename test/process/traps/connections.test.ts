@@ -22,6 +22,7 @@ import { ConnectionClosed, readAnswer, WireConnection } from '../../support/wire
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
 import { batchesOf } from '../../support/wire/responses.ts';
 import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
+import { until } from '../../support/until.ts';
 
 const idleMs = 5_000;
 const broker = brokerOfFile({ 'connections.max.idle.ms': `${idleMs}` });
@@ -79,7 +80,7 @@ async function startFlood(kind: string, count: number): Promise<Flood> {
   return running;
 }
 
-/** Appends records continuously and counts them. Stops on the first error. */
+/** Appends records continuously and counts them. Stops on the first error. `stop` waits for more than ten records. */
 async function steadyProducer(): Promise<{ stop: () => Promise<{ appended: number; worstMs: number }> }> {
   const client = await broker().connect();
   const topic = await broker().topic();
@@ -97,7 +98,7 @@ async function steadyProducer(): Promise<{ stop: () => Promise<{ appended: numbe
   })();
   return {
     stop: async () => {
-      stopped = true;
+      await until('more than ten records are appended', () => appended > 10).finally(() => (stopped = true));
       await running;
       await client.close();
       return { appended, worstMs };
@@ -152,7 +153,7 @@ for (const [kinds, what, atOnce] of invalidClients) {
         'the connections were closed as idle instead of immediately',
       );
     const { appended, worstMs } = await producer.stop();
-    assert.ok(appended > 10 && worstMs < atOnceMs, `${appended} appended, the slowest in ${worstMs} ms`);
+    assert.ok(worstMs < atOnceMs, `${appended} appended, the slowest in ${worstMs} ms`);
     const grown = (most - before) / mib;
     assert.ok(grown < 50, `resident memory grew by ${grown.toFixed(1)} MiB`);
   });

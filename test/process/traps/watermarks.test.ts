@@ -8,6 +8,7 @@ import { batchOfBytes } from '../../support/wire/batch.ts';
 import { type WireClient } from '../../support/wire/client.ts';
 import { batchesOf } from '../../support/wire/responses.ts';
 import { brokerOfFile, onKafka } from '../../support/brokers/peer-fixture.ts';
+import { patienceMs } from '../../support/patience.ts';
 
 const broker = brokerOfFile();
 const partitions = 4;
@@ -62,7 +63,10 @@ test('the high watermark never decreases, and covers all acknowledged and fetche
   ]).flat();
   const seen = zeros();
   try {
-    for (let ask = 0; ask < asks; ask++) {
+    let deadline = Infinity;
+    for (let ask = 0; ask < asks || seen.some((high) => high <= 10); ask++) {
+      if (ask === asks) deadline = performance.now() + patienceMs;
+      assert.ok(performance.now() < deadline, `the high watermarks are only ${seen}`);
       const partition = ask % partitions;
       // The response must cover everything that was known before the request.
       const known = Math.max(state.ends[partition]!, state.read[partition]!);
@@ -76,8 +80,4 @@ test('the high watermark never decreases, and covers all acknowledged and fetche
     await Promise.all(loads);
     await Promise.all(clients.map((client) => client.close()));
   }
-  assert.ok(
-    seen.every((high) => high > 10),
-    `${seen}`,
-  );
 });
