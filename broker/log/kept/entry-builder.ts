@@ -196,7 +196,12 @@ export class EntryBuilder {
       part.from <= last.to
     ) {
       await syncPart(context, part, link);
-      pieces[pieces.length - 1] = { ...last, to: part.to, endOffset: part.endOffset };
+      pieces[pieces.length - 1] = {
+        ...last,
+        to: part.to,
+        endOffset: part.endOffset,
+        batchesEnd: part.batchesEnd,
+      };
       return;
     }
     const file = nextFileOf(pieces);

@@ -25,6 +25,10 @@ export interface KeptPiece {
   readonly to: number;
   readonly startOffset: number;
   readonly endOffset: number;
+  /** The base offset of the first batch, which can be below `startOffset`. Older releases do not write it, and damage can hide it. */
+  readonly batchesStart?: number | undefined;
+  /** All batches end below this offset. If it is below `endOffset`, an older release has extended the piece, and it means nothing. */
+  readonly batchesEnd?: number;
   /** The base offset of the segment if the file is a hard link of it, and -1 for a copy. */
   readonly linkedBase: number;
 }

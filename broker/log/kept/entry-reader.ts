@@ -33,6 +33,14 @@ function belongsTo({ cut }: EntryOnDisk, bytes: Uint8Array, start: number): bool
   return split !== undefined && batchBaseOffset(bytes, start) >= split.firstOffset;
 }
 
+/** All batches of the piece end below this offset. Undefined if that is unknown. */
+function batchesEndOf({ reason, pieces }: EntryOnDisk, piece: KeptPiece): number | undefined {
+  const { batchesEnd = -1, endOffset } = piece;
+  if (batchesEnd >= endOffset) return batchesEnd;
+  // A removal can end inside of a batch, and `source-start` collects many removals.
+  return reason === 'source-start' || piece === pieces.at(-1) ? undefined : endOffset;
+}
+
 interface PieceRead {
   readonly entry: EntryOnDisk;
   readonly piece: KeptPiece;
@@ -77,6 +85,7 @@ export class EntryReader {
     const begin = place ?? { from: piece.from };
     const scan = scanBatches({ file, ...begin, to: piece.to, crc32c: this.#context.crc32c });
     const lastEpoch = entry.epochs.at(-1)!.epoch;
+    const batchesEnd = batchesEndOf(entry, piece);
     const batches: KeptDataBatch[] = [];
     let next = offset;
     let size = 0;
@@ -91,15 +100,17 @@ export class EntryReader {
       const { bytes, start, length, position } = step.value;
       // A release that knows no kept records can truncate a linked segment, and append other batches.
       if (lastEpoch >= 0 && batchLeaderEpoch(bytes, start) > lastEpoch) return damage('it was overwritten');
-      const lastOffset = batchLastOffset(bytes, start);
+      // No checksum covers a base offset. The entry confirms those at both edges, which have no neighbour in the piece.
+      const baseOffset = batchBaseOffset(bytes, start);
+      const shift = position === piece.from ? baseOffset - (piece.batchesStart ?? baseOffset) : 0;
+      const lastOffset = batchLastOffset(bytes, start) - shift;
       const mayFollowGap = hasBegun;
       hasBegun ||= lastOffset >= piece.startOffset;
       if (lastOffset < next) continue;
       if (next >= piece.endOffset) return { batches, nextOffset: piece.endOffset };
-      // No checksum covers a base offset. But all batches begin below the end, and only the start of a source can be inside of one.
-      const baseOffset = batchBaseOffset(bytes, start);
+      if (shift !== 0) return damage('a base offset is wrong', Math.min(lastOffset + 1, piece.endOffset));
       const overshoots = baseOffset > next && lastOffset >= piece.endOffset;
-      if (overshoots && entry.reason !== 'source-start') return damage('a base offset is wrong');
+      if (overshoots && lastOffset >= (batchesEnd ?? Infinity)) return damage('a base offset is wrong');
       if (baseOffset >= piece.endOffset || (!mayFollowGap && baseOffset > next))
         return damage('a base offset is wrong', Math.min(baseOffset, piece.endOffset));
       if (size > 0 && size + length > bytesMax) {
@@ -107,7 +118,7 @@ export class EntryReader {
         return { batches, nextOffset: next };
       }
       size += length;
-      next = overshoots ? piece.endOffset : lastOffset + 1;
+      next = overshoots && batchesEnd === undefined ? piece.endOffset : lastOffset + 1;
       if (!hasData(bytes, start) || !belongsTo(entry, bytes, start)) continue;
       const batch = bytes.slice(start, start + length);
       batches.push({ bytes: batch, outcome: outcomeOfBatch(entry, batch) });

@@ -92,8 +92,17 @@ export async function createPiece(
   file: number,
   path: string,
 ): Promise<KeptPiece> {
-  const { segment, from, to, startOffset, endOffset } = part;
-  const piece = { file, from, to, startOffset, endOffset, linkedBase: segment.baseOffset };
+  const { segment, from, to, startOffset, endOffset, batchesStart, batchesEnd } = part;
+  const piece = {
+    file,
+    from,
+    to,
+    startOffset,
+    endOffset,
+    batchesStart,
+    batchesEnd,
+    linkedBase: segment.baseOffset,
+  };
   removeRest(context, path);
   try {
     context.disk.link(segment.logPath, path);

@@ -18,6 +18,9 @@ export interface SegmentPart {
   readonly to: number;
   readonly startOffset: number;
   readonly endOffset: number;
+  /** As in `KeptPiece`. */
+  readonly batchesStart?: number;
+  readonly batchesEnd: number;
   readonly firstTimestamp: number;
   /** It covers the earlier batches of the segment too. -1 if it is unknown. */
   readonly maxTimestamp: number;
@@ -33,7 +36,7 @@ export interface WantedPart {
 export const hasData = (bytes: Uint8Array, start: number): boolean =>
   !isControlBatch(bytes, start) && batchRecordsCount(bytes, start) > 0;
 
-type PartStart = Pick<SegmentPart, 'from' | 'startOffset' | 'firstTimestamp'>;
+type PartStart = Pick<SegmentPart, 'from' | 'startOffset' | 'batchesStart' | 'firstTimestamp'>;
 
 async function startOf(
   log: PartitionLog,
@@ -46,11 +49,12 @@ async function startOf(
       segment,
       segment.positionNear(wanted.from) ?? 0,
     )) {
-      const startOffset = Math.max(wanted.from, batchBaseOffset(bytes, start));
+      const batchesStart = batchBaseOffset(bytes, start);
+      const startOffset = Math.max(wanted.from, batchesStart);
       if (startOffset >= wanted.end) break;
       if (batchLastOffset(bytes, start) < wanted.from || (wanted.beginsWithData && !hasData(bytes, start)))
         continue;
-      return { from: position, startOffset, firstTimestamp: indexedTimestamp(bytes, start) };
+      return { from: position, startOffset, batchesStart, firstTimestamp: indexedTimestamp(bytes, start) };
     }
     return undefined;
   } catch (error) {
@@ -68,8 +72,9 @@ async function endOf(
   log: PartitionLog,
   segment: Segment,
   end: number,
-): Promise<Pick<SegmentPart, 'to' | 'maxTimestamp'>> {
-  const { size } = segment;
+): Promise<Pick<SegmentPart, 'to' | 'batchesEnd' | 'maxTimestamp'>> {
+  const { size, nextOffset } = segment;
+  let batchesEnd = end;
   let maxTimestamp = segment.timeIndex?.lookupBefore(end - segment.baseOffset)?.timestamp ?? -1;
   try {
     for await (const { bytes, start, position } of batchesOf(
@@ -77,13 +82,14 @@ async function endOf(
       segment,
       segment.positionNear(end - 1) ?? 0,
     )) {
-      if (batchBaseOffset(bytes, start) >= end) return { to: position, maxTimestamp };
+      if (batchBaseOffset(bytes, start) >= end) return { to: position, batchesEnd, maxTimestamp };
+      batchesEnd = Math.max(end, batchLastOffset(bytes, start) + 1);
       maxTimestamp = Math.max(maxTimestamp, indexedTimestamp(bytes, start));
     }
-    return { to: size, maxTimestamp };
+    return { to: size, batchesEnd, maxTimestamp };
   } catch (error) {
     if (!(error instanceof CorruptLogError)) throw error;
-    return { to: size, maxTimestamp: -1 };
+    return { to: size, batchesEnd: Math.max(end, nextOffset), maxTimestamp: -1 };
   }
 }
 

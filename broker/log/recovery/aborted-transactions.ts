@@ -97,7 +97,7 @@ async function rebuild(
         to: segment.size,
         crc32c,
         minOffset: segment.baseOffset,
-        boundaries: knownEnds(segment, point),
+        ...knownEnds(segment, point),
       });
       let nextOffset = segment.baseOffset;
       let step = await scan.next();

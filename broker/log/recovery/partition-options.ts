@@ -1,6 +1,7 @@
 // The facts about a partition that a start has from the checkpoints and the write-ahead log, before it opens the folder.
 
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
+import type { ScanOptions } from '../segment/batch-scan.ts';
 import type { Segment, SegmentContext } from '../segment/segment.ts';
 import type { RecoveryReads } from './recovery-reads.ts';
 
@@ -37,10 +38,15 @@ export const syncedEnd = ({ syncedOffset = 0, logStartOffset }: OpenPartitionOpt
   syncedOffset > logStartOffset ? syncedOffset : 0;
 
 /** Offsets at which a batch of `segment` must end. The segment is not scanned yet, so its `nextOffset` is from the name of the next one. */
-export function knownEnds(segment: Segment, point: RecoveryPoint | undefined, syncedOffset = 0): number[] {
+export function knownEnds(
+  segment: Segment,
+  point: RecoveryPoint | undefined,
+  syncedOffset = 0,
+): Pick<ScanOptions, 'boundaries' | 'confirmed'> {
   const ends = [segment.nextOffset];
-  if (point?.segment === segment.baseOffset && point.position > 0) ends.push(point.offset);
+  const confirmed = point?.segment === segment.baseOffset && point.position > 0 ? point : undefined;
+  if (confirmed !== undefined) ends.push(confirmed.offset);
   // Below the checkpoint, compaction may have removed the last batch of a run.
   if (point !== undefined && syncedOffset > point.offset) ends.push(syncedOffset);
-  return ends;
+  return { boundaries: ends, confirmed };
 }

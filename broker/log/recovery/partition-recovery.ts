@@ -28,8 +28,9 @@ import { durableEnd, knownEnds, type OpenPartitionOptions, syncedEnd } from './p
 import { syncReadBytesMax } from './recovery-reads.ts';
 import { ScannedTail } from './scanned-tail.ts';
 import { Segment, segmentBaseOffset } from '../segment/segment.ts';
+import { isLeftOver } from '../segment/segment-swap.ts';
 import { dropTruncated, finishDeletions, listNames, segmentsIn } from './segment-list.ts';
-import { newestSnapshot, removeSnapshots } from '../files/snapshot-files.ts';
+import { fileNames, newestSnapshot, removeSnapshots } from '../files/snapshot-files.ts';
 import { recoverLocalStart } from '../files/local-start-file.ts';
 import {
   type DeletedProducers,
@@ -44,6 +45,8 @@ export interface OpenedPartition extends PartitionLogState {
   readonly point: RecoveryPoint | undefined;
   readonly scanned: ScannedTail;
   readonly deleted: DeletedProducers | undefined;
+  /** Paths of the files that the recovery has renamed, to be unlinked later. */
+  readonly removedFiles: readonly string[];
   /** Bytes that were truncated from the end. */
   readonly truncatedBytes: number;
   /** The log differs from its last checkpoint. */
@@ -118,7 +121,7 @@ async function scanFrom(
   buffer: Uint8Array | undefined,
 ): Promise<TailEnd> {
   const { context, reads, point } = recovery.options;
-  const boundaries = knownEnds(segment, point, syncedEnd(recovery.options));
+  const ends = knownEnds(segment, point, syncedEnd(recovery.options));
   const lease = context.files.lease(segment.logPath);
   const { crc32c } = context;
   segment.nextOffset = start.offset;
@@ -129,7 +132,7 @@ async function scanFrom(
       to: segment.size,
       crc32c,
       minOffset: start.offset,
-      boundaries,
+      ...ends,
       ...(buffer !== undefined && { buffer }),
     });
     let step = await scan.next();
@@ -405,6 +408,8 @@ function finish(recovery: Recovery, found: readonly Segment[]): OpenedPartition 
   recovery.producers.keep();
   recovery.epochs.truncateFromEnd(Math.max(end, 1) as Offset);
   recovery.epochs.truncateFromStart(start as Offset);
+  const { context } = recovery.options;
+  const removed = recovery.namesChanged ? fileNames(context).filter(isLeftOver) : [];
   return {
     point: recovery.options.point,
     segments,
@@ -414,6 +419,7 @@ function finish(recovery: Recovery, found: readonly Segment[]): OpenedPartition 
     producers: recovery.producers,
     scanned: recovery.scanned,
     deleted: recovery.deleted,
+    removedFiles: removed.map((name) => `${context.directory}/${name}`),
     truncatedBytes: recovery.truncatedBytes,
     changed: recovery.namesChanged || !isAsCheckpointed(recovery, segments),
   };

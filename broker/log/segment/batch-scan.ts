@@ -42,6 +42,8 @@ export interface ScanOptions {
   readonly minOffset?: number;
   /** Offsets at which a batch is known to end, such as the end of the segment. */
   readonly boundaries?: readonly number[];
+  /** A batch that ends at this position and offset is right, whatever follows it. The next header may be torn. */
+  readonly confirmed?: { readonly position: number; readonly offset: number } | undefined;
   readonly bufferBytes?: number;
   /** Memory to read into, instead of a new buffer. A batch that does not fit gets a larger buffer. */
   readonly buffer?: Uint8Array;
@@ -58,10 +60,16 @@ function fault(bytes: Uint8Array, start: number, available: number, minOffset: n
 }
 
 /** `bytes` are a batch that begins above `minOffset`, and the next header if there is one. */
-function isRaised(bytes: Uint8Array, minOffset: number, boundaries: readonly number[] = []): boolean {
+function isRaised(
+  bytes: Uint8Array,
+  position: number,
+  minOffset: number,
+  { boundaries = [], confirmed }: ScanOptions,
+): boolean {
   const lastOffset = batchLastOffset(bytes, 0);
   if (boundaries.some((boundary) => minOffset < boundary && boundary <= lastOffset)) return true;
   const next = batchBytes(bytes, 0);
+  if (position + next === confirmed?.position && lastOffset + 1 === confirmed.offset) return false;
   // A header that leaves no room for this batch is wrong itself, for example because it is torn.
   const lowestEnd = minOffset + batchLastOffsetDelta(bytes, 0) + 1;
   if (fault(bytes, next, bytes.length - next, lowestEnd) !== undefined) return false;
@@ -94,7 +102,7 @@ export async function* scanBatches(options: ScanOptions): AsyncGenerator<Scanned
       if (length > left || (needed > left && hasMore)) break;
       if (crc32c !== undefined && crc32c(buffer, at + crcStart, at + length) !== batchCrc(buffer, at))
         return { kind: 'invalid', position: position + at, reason: 'the checksum does not match' };
-      if (followsGap && isRaised(buffer.subarray(at, have), minOffset, options.boundaries))
+      if (followsGap && isRaised(buffer.subarray(at, have), position + at, minOffset, options))
         return { kind: 'invalid', position: position + at, reason: 'a base offset is wrong' };
       minOffset = batchLastOffset(buffer, at) + 1;
       yield { bytes: buffer, start: at, length, position: position + at };

@@ -10,7 +10,7 @@ import type { Offset } from '../../../common/base/brand.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import { placeBatch } from '../../../common/protocol/record-batch.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
-import { keptLines } from '../removal/kept-values.ts';
+import { keptLines, valuesOf } from '../removal/kept-values.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
 import { Follower } from './follower.ts';
 import { LogFixture, timedBatch } from './log-fixture.ts';
@@ -127,4 +127,59 @@ for (const claimed of [3, 67])
     await follower.kill();
     assert.ok(follower.disk.exists(pathOf(4)));
     assert.equal([...follower.life.opened.damaged].length, claimed === 3 ? 0 : 1);
+  });
+
+test('a torn base offset after the recovery point does not discredit the batch before it', async () => {
+  const follower = await Follower.start();
+  follower.life.opened.store.beginCopy(follower.stored);
+  await follower.copy(300, 0, batchOfBytes(500, { producerId: 7, producerEpoch: 0, baseSequence: 0 }));
+  await follower.checkpoint();
+  const { size, logPath } = follower.stored.log.active;
+  await follower.copy(301, 0);
+  follower.disk.open(logPath, 'write').writeSync([new Uint8Array(7)], size);
+  follower.disk.remove(`/data/t-0/${segmentName(301)}.snapshot`);
+  await follower.kill();
+  assert.deepEqual(follower.batches, [[300, 0]]);
+});
+
+const triple = timedBatch([1, 1, 1]);
+
+async function triplesAt(...offsets: number[]): Promise<Follower> {
+  const follower = await Follower.start();
+  follower.life.opened.store.beginCopy(follower.stored);
+  for (const offset of offsets) await follower.copy(offset, 0, triple);
+  await follower.checkpoint();
+  return follower;
+}
+
+test('kept records may end inside of a batch that follows a real gap', async () => {
+  const { life, stored } = await triplesAt(0, 5);
+  const { kept } = life.opened.store;
+  await kept.keep(stored.log, [{ reason: 'mirror-recopy', from: 0, end: 7 }]);
+  const { batches, damaged } = (await kept.read(kept.list()[0]!.id, 0, Infinity))!;
+  assert.deepEqual([batches.length, damaged], [2, undefined]);
+});
+
+test('a kept batch that follows a real gap and is in two pieces is read once', async () => {
+  const follower = await triplesAt(0, 5);
+  for (const start of [6, 8]) {
+    await follower.life.opened.store.deleteRecordsBefore(follower.stored, start as Offset, 'source-start');
+    await follower.kill();
+  }
+  const { kept } = follower.life.opened.store;
+  assert.equal(kept.list().length, 1);
+  assert.equal((await valuesOf(kept, kept.list()[0]!)).length, 6);
+});
+
+for (const [offset, claimed] of [
+  [3, 2],
+  [6, 7],
+] as const)
+  test(`a batch at offset ${offset} at the edge of a kept piece is reported if it claims ${claimed}`, async () => {
+    const { life, stored, disk } = await triplesAt(0, 3, 6, 9);
+    const { kept } = life.opened.store;
+    await kept.keep(stored.log, [{ reason: 'source-start', from: 3, end: 9 }]);
+    disk.open(pathOf(0), 'write').writeSync([Uint8Array.of(claimed)], (offset / 3) * triple.length + 7);
+    const { damaged } = (await kept.read(kept.list()[0]!.id, 3, Infinity))!;
+    assert.deepEqual([damaged?.from, damaged?.end], [offset, offset + 3]);
   });
