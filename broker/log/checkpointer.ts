@@ -12,6 +12,7 @@ import { abortedChecksums } from './recovery/aborted-transactions.ts';
 import { writeCheckedFile } from './files/atomic-file.ts';
 import { encodeLeaderEpochs, leaderEpochCheckpointName } from './files/leader-epoch-checkpoint.ts';
 import { nextOffsetOf, nothingRead, readTail } from './read/log-reader.ts';
+import { remembersDeleted } from './local-start.ts';
 import type { LogStore } from './log-store.ts';
 import { type CheckpointEntry, writeOffsetCheckpoint } from './files/offset-checkpoint.ts';
 import { processInParallel } from '../../common/flow/parallel-work.ts';
@@ -167,7 +168,7 @@ export class Checkpointer {
     const snapshot = this.#snapshotProducers(stored, mark.offset);
     const lacksBatches = log.hasRemoteRecords || log.recoveryPoint < log.segments[0]!.baseOffset;
     // Other logs can rebuild a lost snapshot from their segments.
-    if (snapshot >= 0 && (lacksBatches || log.remote?.isTiered === true)) {
+    if (snapshot >= 0 && (lacksBatches || log.remote?.isTiered === true || remembersDeleted(stored))) {
       log.namesDirty = true;
       await this.#syncFile(log, snapshotPath(log.directory, snapshot));
     }

@@ -5,6 +5,7 @@ import type { Offset } from '../../common/base/brand.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import type { Checkpointer } from './checkpointer.ts';
 import { CorruptLogError } from './corrupt-log.ts';
+import { remembersDeleted, syncSnapshots } from './local-start.ts';
 import type { LogStore } from './log-store.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { expiredSegments, type RetentionFacts } from './retention.ts';
@@ -217,6 +218,11 @@ export class Housekeeping {
     if (count === 0) return 0;
     const start = log.segments[count]!.baseOffset as Offset;
     await this.#store.deleteRecordsBefore(stored, start, 'retention');
+    if (!log.closed && remembersDeleted(stored))
+      await syncSnapshots(stored).catch((error: unknown) => {
+        // A full disk needs the space of these segments.
+        if (!(error instanceof DiskError) || error.code !== 'no-space') throw error;
+      });
     if (log.closed || log.segments[count]?.baseOffset !== start) return 0;
     const paths = log.dropSegments(count);
     stored.checkpointDue = true;

@@ -28,8 +28,14 @@ export async function dropUploaded(store: LogStore, stored: StoredPartition, off
   await store.deletions.run(store.context.clock.wall());
 }
 
+/** True if a producer could retry a deleted batch. Once its segment is gone, only a snapshot knows that batch. */
+export const remembersDeleted = ({ log }: StoredPartition): boolean =>
+  Iterator.from(log.producers.entries()).some(
+    ({ batches }) => (batches[0]?.lastOffset ?? Infinity) < log.logStartOffset,
+  );
+
 /**
- * Must precede the first drop. Checkpoints sync the producer snapshots only of tiered logs, and the topic may have just become tiered.
+ * Must precede a drop after which the segments cannot rebuild the producers. Until then, checkpoints do not sync the snapshots.
  * It does not wait for a checkpoint, because a full disk may have no room for one. Rejects with DiskError.
  */
 export async function syncSnapshots({ log }: StoredPartition): Promise<void> {

@@ -17,7 +17,8 @@ import { durableEnd, type OpenPartitionOptions } from './partition-options.ts';
 export class DeletedProducers {
   readonly #producers = new ProducerState();
   #nextOffset: number;
-  hasRuns = false;
+  /** The deleted runs end at this offset; 0 if there are none. */
+  runsEnd = 0;
   /** They have left the log, but their files still have their names. */
   readonly heldSegments: Segment[] = [];
 
@@ -71,10 +72,13 @@ export function deletedProducersOf(
   return new DeletedProducers(end, snapshot?.entries);
 }
 
-/** Removes or holds segments below the log start. Throws DiskError. */
+/**
+ * Removes or holds segments below the log start. A segment after the runs must give up its name: if the log starts inside of its first
+ * batch, the replay creates it again. Throws DiskError.
+ */
 export function removeDeleted(segments: readonly Segment[], deleted: DeletedProducers | undefined): void {
   for (const segment of segments)
-    if (deleted?.hasRuns === true) deleted.heldSegments.push(segment);
+    if (deleted !== undefined && segment.baseOffset < deleted.runsEnd) deleted.heldSegments.push(segment);
     else segment.markDeleted();
 }
 
@@ -92,15 +96,16 @@ export async function readDeletedRuns(
   deleted: DeletedProducers,
 ): Promise<void> {
   const { context, point } = options;
-  deleted.hasRuns = true;
+  deleted.runsEnd = deletedRunsEnd(options);
   for (const { baseOffset, size, logPath } of segments) {
     const from = baseOffset === point?.segment ? point.position : 0;
     if (from >= size || baseOffset < (point?.segment ?? 0)) continue;
+    const minOffset = from > 0 ? durableEnd(options) : baseOffset;
     const lease = context.files.lease(logPath);
     try {
-      const batches = scanBatches({ file: lease.file, from, to: size, crc32c: context.crc32c });
+      const batches = scanBatches({ file: lease.file, from, to: size, crc32c: context.crc32c, minOffset });
       for await (const { bytes, start } of batches) {
-        if (batchLastOffset(bytes, start) >= deletedRunsEnd(options)) return;
+        if (batchLastOffset(bytes, start) >= deleted.runsEnd) return;
         deleted.apply(bytes, start);
       }
     } finally {

@@ -212,6 +212,7 @@ function addOpened(opening: Opening, { identity, config, opened }: OpenedFolder)
   stored.log.epochsDirty = opened.changed;
   opening.scanned.set(stored, opened.scanned);
   if (opened.deleted !== undefined) opening.deleted.set(stored.log, opened.deleted);
+  opening.store.deletions.addFiles(opened.removedFiles, 0);
   if (opened.truncatedBytes === 0) return;
   opening.truncatedTails.add(stored);
   opening.options.context.logger.warn('log tail truncated', {

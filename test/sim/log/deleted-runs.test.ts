@@ -7,6 +7,7 @@ import type { Offset } from '../../../common/base/brand.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import { boot } from '../crash/store-fixture.ts';
 import { Follower } from './follower.ts';
+import { timedBatch } from './log-fixture.ts';
 
 const producersOf = ({ stored }: Follower): number[] =>
   [...stored.log.producers.entries()].map(({ producerId }) => producerId).sort((a, b) => a - b);
@@ -89,3 +90,51 @@ test('a start that resumes the write-ahead log needs no space for deleted runs',
   await follower.kill();
   assert.deepEqual(producersOf(follower), [0, 1, 2, 3]);
 });
+
+test('a start keeps the replayed records if the log starts inside of a torn batch after a deleted run', async () => {
+  const follower = await Follower.start({ segmentBytes: 1_000 });
+  const { store } = follower.life.opened;
+  store.bypass.bytesMin = follower.topics.bypassBytes = 1_000;
+  await follower.copy(0, 0, batchOfBytes(500));
+  await follower.checkpoint();
+  await follower.copy(1, 0, batchOfBytes(2_000));
+  for (const offset of [2, 4]) await follower.copy(offset, 0, timedBatch([1, 1]));
+  await store.deleteRecordsBefore(follower.stored, 3 as Offset, 'delete-records');
+  follower.disk.open(`/data/t-0/${segmentName(2)}.log`, 'write').truncate(0);
+  for (const start of ['first', 'second']) {
+    await follower.kill();
+    assert.deepEqual(
+      follower.batches.map(([offset]) => offset),
+      [2, 4],
+      start,
+    );
+    assert.equal(follower.stored.log.logStartOffset, 3);
+  }
+});
+
+for (const checkpoints of [0, 3])
+  test(`a power cut ${checkpoints} checkpoints after the removal of a segment forgets none of its producers`, async () => {
+    const follower = await Follower.start({ segmentBytes: 100 });
+    await follower.copy(0, 0, batchOfBytes(500, { producerId: 7, producerEpoch: 0, baseSequence: 0 }));
+    await follower.copy(1, 0);
+    await follower.checkpoint();
+    await follower.life.opened.store.deleteRecordsBefore(follower.stored, 1 as Offset, 'delete-records');
+    await follower.life.housekeeping.retainBelowStart(follower.stored);
+    for (let count = 0; count < checkpoints; count++) {
+      await follower.copy(2 + count, 0);
+      await follower.checkpoint();
+    }
+    await follower.loseUnsynced();
+    assert.deepEqual(producersOf(follower), [7]);
+  });
+
+for (const bypassBytes of [1_000, Infinity])
+  test(`the segments that a start removes free their space without another start (bypass from ${bypassBytes} bytes)`, async () => {
+    const follower = await withDeleted(bypassBytes);
+    await follower.kill();
+    await follower.life.opened.store.runDeletions();
+    assert.deepEqual(
+      follower.disk.list('/data/t-0').filter(({ name }) => name.endsWith('.deleted')),
+      [],
+    );
+  });
