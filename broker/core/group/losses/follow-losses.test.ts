@@ -156,6 +156,50 @@ test('a restart of the broker does not renew the doubt about a constant epoch', 
   assert.equal(group.readUpTo(400, 0), 400);
 });
 
+test('a restart before a new loss does not return a constant epoch to an old cut', () => {
+  const group = new LossyGroup();
+  group.elect({ 0: 0, 2: 20 });
+  group.nowMs += 60 * minute;
+  group.readUpTo(300, 0);
+  group.restartBroker();
+  group.elect({ 0: 0, 2: 20, 4: 500 });
+  assert.equal(group.follow(), 300);
+  assert.equal(group.readUpTo(400, 0), 400);
+  assert.equal(group.readUpTo(600, 0), 500);
+});
+
+for (const steps of [
+  ['commit', 'loss'],
+  ['commit', 'loss', 'commit'],
+  ['loss', 'commit'],
+  ['loss', 'answer', 'commit'],
+  ['commit', 'hour', 'commit'],
+  ['commit', 'hour', 'loss'],
+] as const)
+  test(`a position from before a loss goes back to its cut after these steps: ${steps.join(', ')}`, () => {
+    const group = new LossyGroup();
+    group.readUpTo(10, 0);
+    group.elect({ 0: 0, 2: 20 });
+    group.follow();
+    const actions = {
+      commit: () => group.commit({ topicId, offsets: [40], leaderEpoch: 0 }),
+      loss: () => group.elect({ 0: 0, 2: 20, 4: 50 }),
+      answer: () => group.follow(),
+      hour: () => (group.nowMs += 60 * minute),
+    };
+    for (const step of steps) actions[step]();
+    assert.equal(group.follow(), 20);
+  });
+
+test('the second commit of a member does not end the doubt about its first one', () => {
+  const group = new LossyGroup();
+  const { epoch: generation } = group.beat({ memberId: 'a' });
+  group.elect({ 0: 0, 2: 20 });
+  const commit = { topicId, offsets: [40], leaderEpoch: 0, memberId: 'a', generation, version: 9 };
+  assert.deepEqual([group.commit(commit), group.commit(commit)], [['NONE'], ['NONE']]);
+  assert.equal(group.follow(), 20);
+});
+
 for (const minutes of [-60, 60])
   test(`a group follows a loss in the same way if the clock of the controller differs by ${minutes} minutes`, () => {
     const group = new LossyGroup();

@@ -19,8 +19,8 @@ import { hasReader } from '../member-topics.ts';
 import { withFencedMembers } from '../offsets/offset-reset.ts';
 import type { CatalogTopic } from '../topic-catalog.ts';
 import {
-  doubtMs,
   dueLosses,
+  firstDoubtedEpoch,
   historyMarkIn,
   isUnchecked,
   type LossCut,
@@ -139,14 +139,25 @@ function isBeyondEpoch(
   return epochEnd && agreementOf(position, { startOffset: 0, epochEnd }).kind === 'cut';
 }
 
-/** Some clients commit a constant epoch. So a doubted offset goes back only by the last loss and those shortly before it, however old its epoch is. */
-function recentCut(image: LossyPartition, value: OffsetCommitValue, cuts: readonly LossCut[]): number {
-  const ageMsMax = image.ageMsOf(image.losses.at(-1)!) + doubtMs;
-  const oldest = image.losses.find(
-    (loss) => loss.leaderEpoch > value.leaderEpoch && image.ageMsOf(loss) < ageMsMax,
-  );
-  const recent = cuts.filter(({ leaderEpoch }) => leaderEpoch >= (oldest?.leaderEpoch ?? Infinity));
-  return Math.min(...recent.map(({ offset }) => offset));
+/**
+ * Returns the lowest cut that a doubted offset has missed, or Infinity. Undefined without the answers of the leader. Some clients commit a
+ * constant epoch, so only the doubted losses count. `laterCut` is from a loss after the commit.
+ */
+function missedCut(
+  image: LossyPartition,
+  value: OffsetCommitValue,
+  endOf: EndOfEpoch,
+  laterCut = Infinity,
+): number | undefined {
+  const mark = historyMarkIn(value);
+  const firstEpoch = firstDoubtedEpoch(image, mark);
+  if (firstEpoch === Infinity) return Infinity;
+  const cuts = allCuts(image, mark!.cuts, endOf);
+  // The later loss has removed the end of the log that could have confirmed an offset without an epoch.
+  const isLost = (value.leaderEpoch < 0 && value.offset > laterCut) || isBeyondEpoch(image, value, endOf);
+  if (cuts === undefined || isLost === undefined) return undefined;
+  const missed = cuts.filter(({ leaderEpoch }) => isLost && leaderEpoch >= firstEpoch);
+  return Math.min(...missed.map(({ offset }) => offset));
 }
 
 /** Returns the value in the present history of its partition. Undefined if it cannot be decided yet. */
@@ -160,13 +171,14 @@ function followed(
   const endOf: EndOfEpoch = (epoch, cut) =>
     command.endOf({ topicId, partition, leaderEpoch, epoch, ...(cut !== undefined && { cut }) });
   const lossEpoch = image.losses.at(-1)!.leaderEpoch;
-  const before = historyMarkIn(value);
-  const earlier = before?.cuts ?? [];
+  const earlier = historyMarkIn(value)?.cuts ?? [];
   const due = dueLosses(image, value);
   if (due.length > 0) {
-    const cut = cutOf(due, { losses: image.losses, cuts: earlier }, endOf);
-    if (cut === undefined) return undefined;
-    const mayReopen = due.some((loss) => reopensTransactions(loss, mirror, partition));
+    const dueCut = cutOf(due, { losses: image.losses, cuts: earlier }, endOf);
+    const missed = missedCut(image, value, endOf, dueCut);
+    if (dueCut === undefined || missed === undefined) return undefined;
+    const cut = Math.min(dueCut, missed);
+    const mayReopen = missed < Infinity || due.some((loss) => reopensTransactions(loss, mirror, partition));
     // Retention may have passed an old cut. A consumer below the log start would jump to the end, with `auto.offset.reset=latest`.
     const named = mayReopen || value.offset > cut ? endOf(leaderEpoch, cut)?.endOffset : cut;
     if (named === undefined) return undefined;
@@ -174,13 +186,12 @@ function followed(
     const cuts = [...earlier, { leaderEpoch: lossEpoch, offset: cut }];
     // Some clients repeat the epoch that they have fetched in all their commits, so it is dropped.
     const offset = value.offset > cutOffset ? cutOffset : value.offset;
-    return withHistoryMark({ ...value, offset, leaderEpoch: -1 }, { lossEpoch, isDoubted: false, cuts });
+    return withHistoryMark({ ...value, offset, leaderEpoch: -1 }, { lossEpoch, doubts: 0, cuts });
   }
   const cuts = allCuts(image, earlier, endOf);
-  const isLost = before!.isDoubted ? isBeyondEpoch(image, value, endOf) : false;
-  if (cuts === undefined || isLost === undefined) return undefined;
-  const mark = { lossEpoch: cuts.at(-1)!.leaderEpoch, isDoubted: false, cuts };
-  const cut = isLost ? recentCut(image, value, cuts) : Infinity;
+  const cut = missedCut(image, value, endOf);
+  if (cuts === undefined || cut === undefined) return undefined;
+  const mark = { lossEpoch: cuts.at(-1)!.leaderEpoch, doubts: 0, cuts };
   const offset = cut === Infinity ? cut : endOf(leaderEpoch, cut)?.endOffset;
   if (offset === undefined) return undefined;
   if (value.offset <= offset) return withHistoryMark(value, mark);

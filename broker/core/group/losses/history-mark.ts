@@ -29,7 +29,8 @@ export type LossCut = Pick<PossibleLoss, 'leaderEpoch' | 'offset'>;
 export interface HistoryMark {
   /** The offset has followed all losses up to this leader epoch. */
   readonly lossEpoch: number;
-  readonly isDoubted: boolean;
+  /** The offset may be from before this many of these losses, counted from the last. 0 if it is not doubted. */
+  readonly doubts: number;
   /** Oldest first. A later election may bring back a log from before them. The last ones are missing until the leader has named them. */
   readonly cuts: readonly LossCut[];
 }
@@ -59,7 +60,7 @@ export function historyMarkIn({ unknownTags }: OffsetCommitValue): HistoryMark |
   const reader = new Reader(bytes);
   return {
     lossEpoch: reader.int32(),
-    isDoubted: reader.int8() !== 0,
+    doubts: reader.int8(),
     cuts: Array.from({ length: (bytes.length - headBytes) / cutBytes }, () => ({
       leaderEpoch: reader.int32(),
       offset: reader.int64(),
@@ -71,7 +72,7 @@ export function withHistoryMark(value: OffsetCommitValue, mark: HistoryMark): Of
   const cuts = mark.cuts.slice(-lossesMax);
   const writer = new Writer(headBytes + cuts.length * cutBytes);
   writer.int32(mark.lossEpoch);
-  writer.int8(mark.isDoubted ? 1 : 0);
+  writer.int8(mark.doubts);
   for (const { leaderEpoch, offset } of cuts) {
     writer.int32(leaderEpoch);
     writer.int64(offset);
@@ -148,13 +149,20 @@ export function inPresentHistory(
   if (last === undefined) return value;
   const stored = storedOffset(view, key, topicId);
   const cuts = (stored && historyMarkIn(stored))?.cuts ?? [];
-  return withHistoryMark(value, { lossEpoch: last.leaderEpoch, isDoubted: false, cuts });
+  return withHistoryMark(value, { lossEpoch: last.leaderEpoch, doubts: 0, cuts });
 }
 
 interface ClientCommit {
   readonly key: OffsetCommitKey;
   readonly value: OffsetCommitValue;
   readonly isOfMember: boolean;
+}
+
+/** Returns the leader epoch of the oldest loss that a doubted offset may have missed, or Infinity. */
+export function firstDoubtedEpoch({ losses }: LossyPartition, mark: HistoryMark | undefined): number {
+  if (mark === undefined || mark.doubts <= 0) return Infinity;
+  const followed = losses.filter(({ leaderEpoch }) => leaderEpoch <= mark.lossEpoch);
+  return followed.slice(-mark.doubts)[0]?.leaderEpoch ?? mark.lossEpoch;
 }
 
 /** Marks the offset of a client. Until the group has followed a loss, its commits continue the history before that loss. */
@@ -168,25 +176,27 @@ export function markedCommit(
   const before = stored && historyMarkIn(stored);
   const cuts = before?.cuts ?? [];
   const [due] = stored === undefined ? [] : dueLosses(partition, stored);
-  if (due !== undefined)
-    return withHistoryMark(value, { lossEpoch: due.leaderEpoch - 1, isDoubted: false, cuts });
-  const cut = (cuts.find(({ leaderEpoch }) => leaderEpoch === last.leaderEpoch) ?? last).offset;
-  // The members of a group with an offset here were fenced, and have read that offset since.
-  const isProven =
-    (isOfMember && stored !== undefined) || value.leaderEpoch >= last.leaderEpoch || value.offset <= cut;
-  // A coordinator has accepted this old epoch beyond the cut. A restart must not renew the doubt.
-  const hasConstantEpoch =
-    before?.isDoubted === false &&
-    value.leaderEpoch >= 0 &&
-    value.leaderEpoch === stored!.leaderEpoch &&
-    cut >= 0 &&
-    stored!.offset > cut;
-  const isDoubted = !isProven && !hasConstantEpoch && partition.ageMsOf(last) < doubtMs;
-  return withHistoryMark(value, {
-    lossEpoch: Math.max(last.leaderEpoch, before?.lossEpoch ?? -1),
-    isDoubted,
-    cuts,
-  });
+  const lossEpoch =
+    due === undefined ? Math.max(last.leaderEpoch, before?.lossEpoch ?? -1) : due.leaderEpoch - 1;
+  const doubtedEpoch = firstDoubtedEpoch(partition, before);
+  const mayHaveMissed = (loss: PossibleLoss): boolean => {
+    if (value.leaderEpoch >= loss.leaderEpoch) return false;
+    // Losses that the group has followed at once share one cut.
+    const cut = (cuts.find(({ leaderEpoch }) => leaderEpoch >= loss.leaderEpoch) ?? loss).offset;
+    if (value.offset <= cut) return false;
+    // A doubt lasts until the leader has answered.
+    if (doubtedEpoch < Infinity) return loss.leaderEpoch >= doubtedEpoch;
+    // The members of a group with an offset here were fenced, and have read that offset since.
+    if (isOfMember && stored !== undefined) return false;
+    // A coordinator has accepted an offset beyond the cut. After a restart all losses look new, which must not renew the doubt.
+    const hasPassed = before !== undefined && cut >= 0 && stored!.offset > cut;
+    const hasConstantEpoch = value.leaderEpoch >= 0 && value.leaderEpoch === stored?.leaderEpoch;
+    if (hasPassed && (hasConstantEpoch || loss !== last)) return false;
+    return partition.ageMsOf(loss) < doubtMs;
+  };
+  const followed = partition.losses.filter(({ leaderEpoch }) => leaderEpoch <= lossEpoch);
+  const first = followed.findIndex(mayHaveMissed);
+  return withHistoryMark(value, { lossEpoch, doubts: first < 0 ? 0 : followed.length - first, cuts });
 }
 
 /**
@@ -208,7 +218,7 @@ export function awaitsCut(
 /** True if the leader must confirm the offset, or name a cut for its mark. */
 export function awaitsLeader(value: OffsetCommitValue): boolean {
   const mark = historyMarkIn(value);
-  return mark !== undefined && (mark.isDoubted || (mark.cuts.at(-1)?.leaderEpoch ?? -1) < mark.lossEpoch);
+  return mark !== undefined && (mark.doubts > 0 || (mark.cuts.at(-1)?.leaderEpoch ?? -1) < mark.lossEpoch);
 }
 
 export const isUnchecked = (partition: LossyPartition, value: OffsetCommitValue): boolean =>
