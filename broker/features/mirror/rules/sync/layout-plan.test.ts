@@ -51,11 +51,11 @@ function foldIn(phase: Fold['phase'], fields: Partial<Fold> = {}): Fold {
 function plan(
   topic: TopicOfMirror,
   fold: Fold | undefined,
-  { count = 1, ends = [40, 30], epoch = 0 } = {},
+  { count = 1, ends = [40, 30], epoch = 0, lossAtMs = -1 } = {},
 ): LayoutPlan {
   const leaderEpochs = Array.from({ length: count }, () => epoch);
   const reports = ends.map((endOffset) => surveyMirrorResponsePartition({ endOffset, isChecked: true }));
-  const source = { name: 'orders', topicId: id, leaderEpochs, replicationFactor: 1, fold };
+  const source = { name: 'orders', topicId: id, leaderEpochs, replicationFactor: 1, fold, lossAtMs };
   return planLayout(topic, source, { reports, sourceEnds: [40, 50] });
 }
 
@@ -68,6 +68,14 @@ test('a copy that release 0.2.0 has taken through a fold and a growth keeps its 
   const topic = after(copy, plan(copy, foldIn('done'), { count: 2, ends: [5, 45] }));
   assert.deepEqual([topic.mirror.fold, topic.partitions], [undefined, copy.partitions]);
   assert.equal(plan(topic, foldIn('done'), { count: 2 }).kind, 'same');
+});
+
+test('a copy keeps the keys of a closed partition after a loss of its source, whatever the time of that loss is', () => {
+  const topic = { ...copy, mirror: { ...copy.mirror, copyBeganAtMs: 2_000 } };
+  const lossEpochs = [-1, 1_000, 3_000].map(
+    (lossAtMs) => after(topic, plan(topic, foldIn('done'), { lossAtMs })).fold!.history[1]!.lossEpoch,
+  );
+  assert.deepEqual(lossEpochs, [-1, 8, 8]);
 });
 
 test('a closed partition with more offsets than its source ever had is not removed', () => {

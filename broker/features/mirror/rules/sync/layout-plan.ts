@@ -207,8 +207,8 @@ function settled({ topic, source, fold, reports }: LayoutInput, emptied: readonl
   const hides = fold.phase === 'gone' && partitions.length > listed;
   const count = hides ? partitions.length : listed;
   // The source may have lost the copies of the keys before this cluster got them.
-  const mayLackKeys =
-    fold.copies && (source.lossAtMs ?? -1) > Math.max(mirror.copyBeganAtMs, mirror.startedAtMs);
+  // Any loss counts, because its time is from the clock of another cluster.
+  const mayLackKeys = fold.copies && (source.lossAtMs ?? -1) >= 0;
   const history = historyOf(topic, Math.max(partitions.length, fold.history.length)).map((one, index) => {
     const startOffset = fold.history[index]?.startOffset ?? 0;
     const leaderEpoch = partitions[index]?.leaderEpoch;
