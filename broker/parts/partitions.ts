@@ -52,7 +52,6 @@ export function partitionsPart<Tier extends RemoteTier>(
     damaged: storage.damaged,
     isReplaced: (topicId) => replacedTopicsIn(metadata.image()).has(topicId),
     tiering,
-    producerIdExpirationMs: () => config().producerIdExpirationMs,
     ...(replication && { peers: replication }),
   });
   const tiered = createTier(replicas);

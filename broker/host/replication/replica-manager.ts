@@ -75,7 +75,6 @@ export interface ReplicaManagerOptions {
   readonly peers?: ReplicationPeers;
   /** Returns undefined without a bucket. It is a function, because tiered storage is created later and needs this manager. */
   readonly tiering: () => Tiering | undefined;
-  readonly producerIdExpirationMs: () => number;
 }
 
 export class ReplicaManager {
@@ -124,11 +123,6 @@ export class ReplicaManager {
   extendRules(extend: (usual: PartitionRules) => PartitionRules): void {
     assert(this.#byId.size === 0, 'the rules are complete before the first replica exists');
     this.#rules = extend(this.#rules);
-  }
-
-  /** No producer that has written since this time has expired. */
-  get producersKnownSinceMs(): number {
-    return this.#options.store.context.clock.wall() - this.#options.producerIdExpirationMs();
   }
 
   /** Calls `listener` when this broker may have become the leader of a partition some time after the metadata said so. */

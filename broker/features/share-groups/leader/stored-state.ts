@@ -91,7 +91,7 @@ const hasValidOffsets = ({ startOffset, stateBatches }: ReadStateResult): boolea
 
 /** The coordinator compares the leader epochs of the log with the stored one, to find out whether the log was truncated. */
 async function readForLog(
-  { shareStates, replicas }: ShareLeaderDependencies,
+  { shareStates }: ShareLeaderDependencies,
   { key, leader, isReadCommitted, isWanted }: StateRead,
 ): Promise<ReadStateResult> {
   const { leaderEpoch } = leader;
@@ -104,7 +104,7 @@ async function readForLog(
   const first = await read([...tags, reopenedField.of({ cut: -1, from: -1 })]);
   if (first.errorCode !== errorCode.OFFSET_NOT_AVAILABLE) return first;
   const cut = first.startOffset;
-  const from = Math.min(cut, await reopenedFrom(replicas, leader, cut));
+  const from = Math.min(cut, await reopenedFrom(leader, cut));
   return read([...tags, reopenedField.of({ cut, from })]);
 }
 

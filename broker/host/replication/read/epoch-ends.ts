@@ -31,7 +31,7 @@ export function epochEndAt(leader: PartitionLeader, epoch: number): EpochEnd | u
 
 export interface EpochEndDependencies {
   readonly image: () => MetadataImage;
-  readonly replicas: Pick<ReplicaManager, 'visibleTopicById' | 'producersKnownSinceMs'>;
+  readonly replicas: Pick<ReplicaManager, 'visibleTopicById'>;
   /** Undefined if there are no other brokers. */
   readonly peers: Pick<BrokerPeers, 'call'> | undefined;
 }
@@ -97,7 +97,7 @@ export async function findEpochEnds(
     const leader = replicas.visibleTopicById(one.topicId)?.replicas[one.partition]?.leader;
     if (leader?.leaderEpoch !== one.leaderEpoch) continue;
     const { epoch, cut } = one;
-    if (cut !== undefined) found.set(one, { epoch, endOffset: await reopenedFrom(replicas, leader, cut) });
+    if (cut !== undefined) found.set(one, { epoch, endOffset: await reopenedFrom(leader, cut) });
     else found.set(one, epochEndAt(leader, epoch) ?? afterAll(leader.stored.log.logEndOffset));
   }
   const byLeader = Map.groupBy(

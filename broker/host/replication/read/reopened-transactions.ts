@@ -3,20 +3,40 @@
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
+import { lossesMax } from '../../../../common/protocol/history/possible-losses.ts';
 import { openTransactionsAt } from '../../../log/read/open-transactions.ts';
+import { lacksMarkersFrom } from '../../../log/read/later-markers.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
-import type { ReplicaManager } from '../replica-manager.ts';
 
-/** The last search of each leader. It may read the whole log, so all groups share it, and the next one waits for it. */
-const searches = new WeakMap<PartitionLeader, { readonly cut: number; readonly found: Promise<number> }>();
+/** The searches of each leader, by cut. One may read the whole log, so all groups share it, and the next one waits for it. */
+const searches = new WeakMap<PartitionLeader, Map<number, Promise<number>>>();
 
-async function search(leader: PartitionLeader, cut: number, knownSinceMs: number): Promise<number> {
-  // Producers may expire during the search.
-  const isPlain = lacksTransactions(leader, cut, knownSinceMs);
+/**
+ * True if no transaction was open at the cut. Such a transaction is either still in the state of the producers, or has a marker after the cut.
+ * The state alone proves nothing, because producers expire.
+ */
+async function lacksTransactions(
+  { stored: { log }, losses }: PartitionLeader,
+  cut: number,
+): Promise<boolean> {
+  const epochBefore = log.epochs.epochFor((cut - 1) as Offset) ?? -1;
+  const later = losses.filter(({ leaderEpoch }) => leaderEpoch > epochBefore);
+  // A second election may have continued after the objects, without that state.
+  const isStateWhole = later.length <= 1 || cut >= log.localStartOffset;
+  const isStatePlain = Iterator.from(log.producers.entries()).every(
+    ({ coordinatorEpoch, currentTxnFirstOffset }) => coordinatorEpoch < 0 && currentTxnFirstOffset < 0,
+  );
+  return isStateWhole && isStatePlain && (await lacksMarkersFrom(log, cut));
+}
+
+async function search(leader: PartitionLeader, cut: number): Promise<number> {
+  const { log } = leader.stored;
   try {
-    const { firstOffsets, isComplete } = await openTransactionsAt(leader.stored.log, cut);
-    if (isComplete || isPlain)
-      return firstOffsets.values().reduce((lowest, offset) => Math.min(lowest, offset), cut);
+    // Soon after a loss, few records follow the cut.
+    const isTailShorter = log.logEndOffset - cut < cut - log.logStartOffset;
+    if ((isTailShorter || log.hasRemoteRecords) && (await lacksTransactions(leader, cut))) return cut;
+    const { firstOffsets, isComplete } = await openTransactionsAt(log, cut);
+    if (isComplete) return firstOffsets.values().reduce((lowest, offset) => Math.min(lowest, offset), cut);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
   }
@@ -24,29 +44,15 @@ async function search(leader: PartitionLeader, cut: number, knownSinceMs: number
   return 0;
 }
 
-/**
- * True if the state of the producers shows no transaction since the loss. This relies on the controller's clock, so it counts only for the
- * records in the bucket, which a search cannot read.
- */
-function lacksTransactions(
-  { stored: { log }, losses }: PartitionLeader,
-  cut: number,
-  sinceMs: number,
-): boolean {
-  const epochBefore = log.epochs.epochFor((cut - 1) as Offset) ?? -1;
-  const later = losses.filter(({ leaderEpoch }) => leaderEpoch > epochBefore);
-  // A second election may have continued after the objects, without that state.
-  const isStateWhole = later.length <= 1 || cut >= log.localStartOffset;
-  return (
-    isStateWhole &&
-    later.every(({ atMs }) => atMs > sinceMs) &&
-    Iterator.from(log.producers.entries()).every(
-      ({ coordinatorEpoch, currentTxnFirstOffset }) => coordinatorEpoch < 0 && currentTxnFirstOffset < 0,
-    )
-  );
+function sharedSearch(leader: PartitionLeader, cut: number): Promise<number> {
+  const byCut = searches.get(leader) ?? new Map<number, Promise<number>>();
+  const found = byCut.get(cut) ?? Promise.all(byCut.values()).then(() => search(leader, cut));
+  searches.set(leader, byCut.set(cut, found));
+  if (byCut.size > lossesMax) byCut.delete(byCut.keys().next().value!);
+  return found;
 }
 
-function firstOpenAt(leader: PartitionLeader, cut: number, knownSinceMs: number): number | Promise<number> {
+function firstOpenAt(leader: PartitionLeader, cut: number): number | Promise<number> {
   const { epochs, logEndOffset } = leader.stored.log;
   const { losses, rules } = leader;
   const atCut = losses.filter(({ offset }) => offset === cut);
@@ -57,23 +63,15 @@ function firstOpenAt(leader: PartitionLeader, cut: number, knownSinceMs: number)
   if (losses.length === 0 || atCut.some((loss) => !rules.reopensTransactions(leader, loss))) return cut;
   // The cut has emptied the log. Repeating all records is better than skipping some.
   if (cut > logEndOffset) return 0;
-  const last = searches.get(leader);
-  if (last?.cut === cut) return last.found;
-  const found = Promise.resolve(last?.found).then(() => search(leader, cut, knownSinceMs));
-  searches.set(leader, { cut, found });
-  return found;
+  return sharedSearch(leader, cut);
 }
 
 /** Resolves to the first offset of the transactions that are open at `cut`, or else to `cut`. If the log has deleted it, resolves to the log start. */
-export async function reopenedFrom(
-  replicas: Pick<ReplicaManager, 'producersKnownSinceMs'>,
-  leader: PartitionLeader,
-  cut: number,
-): Promise<number> {
+export async function reopenedFrom(leader: PartitionLeader, cut: number): Promise<number> {
   const { log } = leader.stored;
   // Until the log has an epoch from after its last loss, a cut may still lower its start.
   const hasContinued = (log.epochs.latest()?.epoch ?? -1) >= (leader.losses.at(-1)?.leaderEpoch ?? Infinity);
   if (cut <= log.logStartOffset) return hasContinued ? log.logStartOffset : cut;
-  const first = await firstOpenAt(leader, cut, replicas.producersKnownSinceMs);
+  const first = await firstOpenAt(leader, cut);
   return Math.min(cut, Math.max(first, log.logStartOffset));
 }

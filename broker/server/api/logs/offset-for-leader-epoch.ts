@@ -66,9 +66,7 @@ export function offsetForLeaderEpochRoute(replicas: ReplicaManager): AnyRoute {
         const found = lookUp(leader, asked);
         const cut = reopenedOffsetIn(asked.unknownTags);
         if (cut !== undefined && leader instanceof PartitionLeader && found.errorCode === errorCode.NONE)
-          searches.push(async () =>
-            Object.assign(found, reopenedFields(await reopenedFrom(replicas, leader, cut))),
-          );
+          searches.push(async () => Object.assign(found, reopenedFields(await reopenedFrom(leader, cut))));
         return found;
       });
       const response = await inSlices(context, steps);
