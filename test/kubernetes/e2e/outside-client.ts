@@ -46,6 +46,14 @@ export class OutsideClient {
     });
   }
 
+  /** Number of partitions in which the group has committed at least one record. */
+  partitionsReadBy(groupId: string, topic: string): Promise<number> {
+    return this.#ask(async (admin) => {
+      const [found] = await admin.fetchOffsets({ groupId, topics: [topic] });
+      return found?.partitions.filter(({ offset }) => Number(offset) > 0).length ?? 0;
+    });
+  }
+
   configOf(topic: string, name: string): Promise<string | undefined> {
     return this.#configOf({ type: ConfigResourceTypes.TOPIC, name: topic }, name);
   }

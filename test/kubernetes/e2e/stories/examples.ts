@@ -24,6 +24,7 @@ import { bootstrapOf, brokerCluster, topic } from '../resources.ts';
 import type { StoryPlatform } from '../story-platform.ts';
 import { blockOf, commandOf, UserShell } from '../shell.ts';
 import { Sizes } from '../sizes.ts';
+import { until } from '../../../support/until.ts';
 
 const skipElsewhere = await skipOnOtherClusters();
 const skipWithoutImage = await skipWithoutExampleImage();
@@ -158,7 +159,13 @@ export function describeExamples(shared: StoryPlatform): void {
           await shop.wait('jsonpath={.status.lag.records}', 'consumergroup/billing');
           const { members = [] } = await groupStatus();
           for (const { pod } of members) assert.match(pod ?? '', /^order-consumer-/);
-          assert.ok((await outside.recordsOf('orders')) > 100);
+          await until(
+            'the pods write 100 records, and commit in each partition',
+            async () =>
+              (await outside.recordsOf('orders')) > 100 &&
+              (await outside.partitionsReadBy('billing', 'orders')) === partitions,
+            { pauseMs: 500 },
+          );
         },
       );
 
