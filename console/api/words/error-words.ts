@@ -44,7 +44,7 @@ const meanings: ReadonlyMap<string, string> = new Map(
     INVALID_PRODUCER_EPOCH: fenced,
     PRODUCER_FENCED: fenced,
     SECURITY_DISABLED: 'The brokers have no access rules.',
-    KAFKA_STORAGE_ERROR: 'The disk of the broker is full or has failed.',
+    KAFKA_STORAGE_ERROR: 'The disk of the broker is full or has failed, or stored records are damaged.',
     SASL_AUTHENTICATION_FAILED: 'The brokers have refused the login.',
     REASSIGNMENT_IN_PROGRESS: 'Replicas of the topic are being moved.',
     NON_EMPTY_GROUP: 'The group has members. Stop them first.',
