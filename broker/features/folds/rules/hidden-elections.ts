@@ -2,27 +2,29 @@
 //
 // The ISR has deleted all their records, so an election can lose none. But a replica that was away may still have deleted or uncommitted
 // ones. They would block the end of the fold, and a growth would show them again. So each such election makes all replicas empty their logs.
+// A mirror has already done that when it followed the fold of its source.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Fold } from '../../../../common/protocol/fold.ts';
-import { closes } from '../../../core/metadata/feature-records/fold.ts';
+import { closes, presentFold } from '../../../core/metadata/feature-records/fold.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { noLeader, type PartitionImage } from '../../../core/metadata/partition-image.ts';
 import { recordOfTopic, storedTopic, type TopicImage } from '../../../core/metadata/topics.ts';
 
-const isHidden = ({ fold }: TopicImage, index: number): boolean =>
+const isHidden = (fold: Fold | undefined, index: number): boolean =>
   fold?.phase === 'gone' && closes(fold, index);
 
 /**
- * True if the partition is hidden, and no complete replica can return. An administrator does not see it, but its remaining writers and
- * the end of the fold need a leader.
+ * True if the partition is hidden, and no complete replica can return. An administrator does not see it, but its remaining writers,
+ * the end of the fold and the promotion of a mirror need a leader.
  */
 export const hasNothingToLose = (
   topic: TopicImage,
   index: number,
   { leader, eligibleLeaderReplicas }: PartitionImage,
-): boolean => isHidden(topic, index) && leader === noLeader && eligibleLeaderReplicas.length === 0;
+): boolean =>
+  isHidden(presentFold(topic), index) && leader === noLeader && eligibleLeaderReplicas.length === 0;
 
 /**
  * Raises the first leader epoch of each hidden partition that `records` elect uncleanly, also by a setting or a request. A replica empties
@@ -37,7 +39,7 @@ export function emptyingRecords(
     if (type !== 'PartitionChangeRecord' || value.leader < 0) continue;
     const { topicId, partitionId: index, leader } = value;
     const topic = storedTopic(topics, topicId as TopicId);
-    if (topic === undefined || !isHidden(topic, index)) continue;
+    if (topic === undefined || !isHidden(topic.fold, index)) continue;
     const { isr, eligibleLeaderReplicas, leaderEpoch, leaderRecoveryState } = topic.partitions[index]!;
     // The record has no recovery state if the partition has not recovered from the election before.
     const wasComplete = [...isr, ...eligibleLeaderReplicas].some((id) => id === leader);

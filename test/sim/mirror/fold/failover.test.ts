@@ -412,3 +412,32 @@ mirrorStory(
     );
   },
 );
+
+for (const ending of ['hidden', 'reopened'])
+  mirrorStory(
+    `a standby that has lost the only disk of a hidden partition is promoted while that is ${ending}`,
+    async (clusters) => {
+      const { source, target, world } = clusters;
+      await beginStandby(clusters, { ...compacted, 'caudal.fold.grace.ms': '600000' });
+      await fold(source, 1);
+      await untilListed(target, 1);
+      const { replicas, leader } = topicOf(target).partitions[1]!;
+      assert.deepEqual(replicas, [leader]);
+      target.kill(leader);
+      target.erase(leader);
+      await target.start([leader]);
+      await world.sleep(5_000);
+      await assertHealthy(target);
+      if (ending === 'reopened') {
+        await grow(source, 2);
+        await put(source, 1, 'e=new');
+        await untilListed(target, 2);
+        await untilCopied(target, source);
+      }
+      await assertEqual(target, source);
+      await leave(target, 'promote');
+      assert.equal(stateOf(target)!.phase, 'promoted');
+      await put(target, 0, 'a=new');
+    },
+    { target: { brokers: 3, settings: ['default.replication.factor=1'] } },
+  );
