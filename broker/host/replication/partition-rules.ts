@@ -68,6 +68,8 @@ interface ReplicaRules {
   leftoverOf(log: PartitionLog, topic: TopicImage): 'removed-partition' | 'deleted-topic' | undefined;
   /** The offset at which the partition began. */
   firstOffset(topic: TopicImage, partition: number): number;
+  /** The partition has deleted all records below this offset, which is at most `firstOffset`. No leader has an earlier log start. */
+  deletedBelow(topic: TopicImage, partition: number): number;
   /** The leader epoch that began with the last loss of a removed partition with this index, or -1. */
   formerLossEpoch(topic: TopicImage, partition: number): number;
   /** The reason for which the records of a removed partition go. */
@@ -98,6 +100,7 @@ export const plainRules: PartitionRules = {
   reopensTransactions: (_, loss) => loss.offset < 0,
   leftoverOf: () => undefined,
   firstOffset: () => 0,
+  deletedBelow: () => 0,
   formerLossEpoch: () => -1,
   removedPartitionReason: () => 'topic-deleted',
   followedStartReason: () => 'leader-start',

@@ -397,6 +397,7 @@ export class ReplicaManager {
       this.#onLateLeader(topic);
     });
     replica.followedStartReason = () => this.#rules.followedStartReason(topic.image, index);
+    replica.firstOffset = () => this.#rules.firstOffset(topic.image, index);
     replica.fetches.withheldFrom = topic.withheld?.get(index) ?? Infinity;
     return replica;
   }

@@ -12,6 +12,7 @@ import type { Compression } from '../../../common/port/compression.ts';
 import type { FollowerContext } from './follower/partition-follower.ts';
 import type { ConfiguredTopic, IsrProposals, LeaderContext } from './partition-leader.ts';
 import type { Replica } from './replica.ts';
+import { removedLogReason } from './replica-removals.ts';
 import { StaleLogs } from './stale-logs.ts';
 import type { Tiering } from './tiering.ts';
 import type { PartitionRules } from './partition-rules.ts';
@@ -101,7 +102,11 @@ export class ReplicaRoles {
     const hasRole = peers?.isRegistered() !== false && image.leader !== noLeader;
     const stale = hasRole ? this.#staleLogs.restartReason(replica, topic.image, rules) : undefined;
     const isComplete = image.isr.includes(brokerId) || image.eligibleLeaderReplicas.includes(brokerId);
-    if (isComplete && stale === undefined && cut === undefined) replica.checkedEpoch = image.leaderEpoch;
+    const { logStartOffset, logEndOffset } = replica.stored.log;
+    const start = Math.min(rules.deletedBelow(topic.image, replica.partition), logEndOffset) as Offset;
+    const hasMissedDeletion = logStartOffset < start;
+    if (isComplete && stale === undefined && cut === undefined && !hasMissedDeletion)
+      replica.checkedEpoch = image.leaderEpoch;
     if (image.leader === noLeader) replica.leaderlessEpoch = image.leaderEpoch;
     if (!hasRole) replica.resign();
     else if (stale !== undefined) this.#skipToStart(topic, replica, stale);
@@ -111,6 +116,8 @@ export class ReplicaRoles {
       replica.onIsr(image.isr.includes(brokerId));
       if (started !== undefined) peers?.fetchers.start(started, topic);
     } else if (replica.isRewriting || this.#awaitsBucket(replica, image)) replica.resign();
+    else if (hasMissedDeletion)
+      this.#deleteBefore(replica, start, removedLogReason(replica, topic.image, rules));
     else {
       if (replica.stored.isCopying || replica.stored.acksAfter === 'checkpoint')
         store.endCopy(replica.stored);
@@ -134,10 +141,24 @@ export class ReplicaRoles {
   /** Empties the log, which then continues at the first offset of its partition. */
   #skipToStart(topic: ConfiguredTopic, replica: Replica, reason: RemovalReason): void {
     const start = this.#options.rules().firstOffset(topic.image, replica.partition) as Offset;
+    this.#moveStart(replica, () => this.#options.store.truncator.restartAt(replica.stored, start, reason));
+  }
+
+  #deleteBefore(replica: Replica, start: Offset, reason: RemovalReason): void {
+    const { store } = this.#options;
+    const { stored } = replica;
+    this.#moveStart(replica, async () => {
+      // The last copied batches may be unwritten. If the disk rejects them, the log is a leftover.
+      store.endOfTurn();
+      if (start <= stored.log.writtenOffset) await store.deleteRecordsBefore(stored, start, reason);
+    });
+  }
+
+  #moveStart(replica: Replica, move: () => Promise<void>): void {
     shorten(replica, async () => {
       try {
-        await this.#options.store.truncator.restartAt(replica.stored, start, reason);
-        replica.advanceHighWatermark(start);
+        await move();
+        replica.advanceHighWatermark(replica.stored.log.logStartOffset);
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
         await sleep(this.#options.timers, fullDiskRetryMs);

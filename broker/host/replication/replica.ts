@@ -43,6 +43,7 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
   /** The last epoch in which this process has seen the partition without a leader. */
   leaderlessEpoch = -1;
   followedStartReason: () => RemovalReason = () => 'leader-start';
+  firstOffset: () => number = () => 0;
   /** Called after `rewrite`: the replica can lead again. */
   readonly onRewritten: () => void;
 

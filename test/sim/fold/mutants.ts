@@ -72,7 +72,7 @@ export const mutants: readonly PlantedBug[] = [
     find: '< firstLeaderEpochOf(',
     replace: '< 0 * firstLeaderEpochOf(',
     expects: /the returned index has only its new records/,
-    words: ['missedRemoval'],
+    words: ['missedRemovalAndTruncation'],
   },
   {
     name: 'the key merge overwrites a key that an open transaction has written',

@@ -1,6 +1,7 @@
 /** The stories of folds, by their titles. */
 import type { Actors } from '../scenario/scenario.ts';
 import * as drains from './drain-stories.ts';
+import * as elections from './election-stories.ts';
 import * as producers from './producer-stories.ts';
 
 /** Settings of the brokers. */
@@ -27,6 +28,11 @@ export const stories: Readonly<Record<string, (actors: Actors) => Promise<void>>
     drains.missedRemovalAndTruncation,
   'an unclean election of a hidden partition brings no deleted key back':
     drains.staleReplicaOfHiddenPartition,
+  'a stale leader of a reopened partition brings no deleted key back': elections.staleLeaderInUndo,
+  'a stale leader brings no deleted key back after the end of the undo': elections.staleLeaderAfterUndo,
+  'a stale leader from a clean election brings no deleted record back': elections.eligibleReplicaMissesDrain,
+  'an empty follower copies a reopened partition that starts at a late marker':
+    elections.leaderStartsAtMarker,
   'a partition is hidden only when its leader has deleted the records durably': drains.leaderLosesDeletion,
   'a new controller continues a fold whose last step it has not seen': drains.controllerDiesAfterSteps,
   'a broker that has missed the end of a drain restores the retention of its sources':

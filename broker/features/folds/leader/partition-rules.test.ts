@@ -21,6 +21,22 @@ test('a log is a leftover if it ends before the first offset or the first epoch 
   }
 });
 
+test('only a finished drain counts as a deletion', () => {
+  for (const [what, phase, startOffset, resumeOffset, expected] of [
+    ['draining', 'drain', 0, -1, 0],
+    ['undone in the drain', 'undo', 0, -1, 0],
+    ['after that undo', 'done', 0, 10, 0],
+    ['hidden, with a late marker', 'gone', 11, -1, 10],
+    ['reopened', 'undo', 11, -1, 10],
+    ['after that growth', 'done', 11, 10, 10],
+    ['undone in the drain of a second fold', 'undo', 4, 4, 4],
+    ['only the source of a mirror has drained', 'done', 10, -1, 0],
+  ] as const) {
+    const fold = { phase, from: 2, to: 1, ends: [10], history: [{}, { startOffset, resumeOffset }] };
+    assert.equal(rules.deletedBelow({ fold } as never, 1), expected, what);
+  }
+});
+
 test('inherited state counts only for its leader, and only until its fold is done', () => {
   const fold = { id: 1, phase: 'drain', history: [] };
   const leader = { partition: 0, topicImage: { fold } } as unknown as RuledLeader;

@@ -5,7 +5,14 @@
 //
 // `usual` are the wrapped rules. `broker/host/replication/partition-rules.ts` defines each rule.
 
-import { firstLeaderEpochOf, startOffsetOf } from '../../../core/metadata/feature-records/fold.ts';
+import {
+  closes,
+  endOf,
+  firstLeaderEpochOf,
+  type FoldedTopic,
+  presentFold,
+  startOffsetOf,
+} from '../../../core/metadata/feature-records/fold.ts';
 import type { ProducerEntry } from '../../../core/partition/producer-state.ts';
 import type { PartitionRules, RuledLeader } from '../../../host/replication/partition-rules.ts';
 import { foldedState } from '../rules/producer-lanes.ts';
@@ -35,6 +42,19 @@ export class InheritedProducers {
   }
 }
 
+/**
+ * The end of the records that a drain has deleted. An end above the first offset belongs to a drain that was undone.
+ *
+ * The first offset alone proves no deletion: a mirror takes it from its source, also for a partition that it does not empty.
+ */
+function drainedEnd(topic: FoldedTopic, index: number): number {
+  const fold = presentFold(topic);
+  if (fold === undefined) return 0;
+  const ends = [fold.history[index]?.resumeOffset ?? 0];
+  if ((fold.phase === 'gone' || fold.phase === 'undo') && closes(fold, index)) ends.push(endOf(fold, index));
+  return Math.max(0, ...ends.filter((end) => end <= startOffsetOf(topic, index)));
+}
+
 export const withFoldRules = (
   usual: PartitionRules,
   inheritedProducers: InheritedProducers,
@@ -60,6 +80,7 @@ export const withFoldRules = (
     return usual.leftoverOf(log, topic);
   },
   firstOffset: startOffsetOf,
+  deletedBelow: drainedEnd,
   formerLossEpoch: ({ fold }, partition) => fold?.history[partition]?.lossEpoch ?? -1,
   removedPartitionReason: () => 'folded',
 });

@@ -16,6 +16,8 @@ import {
 export interface ShortenedReplica extends CheckedReplica {
   /** The reason for which the replica takes over the log start offset of its leader. */
   readonly followedStartReason: () => RemovalReason;
+  /** The offset at which the partition began. */
+  readonly firstOffset: () => number;
 }
 
 export class FollowerRemovals {
@@ -36,8 +38,12 @@ export class FollowerRemovals {
     );
   }
 
+  /** A start at the first offset of the partition needs no check. An empty log that started earlier would count as a leftover. */
   get hasUncheckedStart(): boolean {
-    return hasUncheckedStart(this.#replica, this.#lossEpoch);
+    const replica = this.#replica;
+    return (
+      hasUncheckedStart(replica, this.#lossEpoch) && replica.stored.log.logStartOffset > replica.firstOffset()
+    );
   }
 
   /** True if a loss may have removed records from `offset` on that have replaced older ones in this log. */
