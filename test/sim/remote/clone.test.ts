@@ -170,8 +170,11 @@ for (const [file, form] of Object.entries({ 'a point file': /\/copies\//, 'an ob
       const own = prepareMachine(fixture, true);
       own.ignoresChecksums = true;
       let hit: string | undefined;
-      const damage = (): void =>
-        void own.objects.set(hit!, new Uint8Array(own.objects.get(hit!)?.length ?? 1));
+      // The size is right, so a listing does not show the damage. Both keys end with the same checksum.
+      const damage = (): void => {
+        const original = fixture.bucket.keys().find((key) => key.endsWith(hit!.slice(-9)))!;
+        own.objects.set(hit!, new Uint8Array(fixture.bucket.objects.get(original)!.length));
+      };
       const isLate = fault !== 'are left by a crash';
       own.onRequest = (operation, key) => {
         if (isLate && operation === 'put' && key.includes('/points/owner-')) damage();
@@ -188,3 +191,31 @@ for (const [file, form] of Object.entries({ 'a point file': /\/copies\//, 'an ob
       assert.deepEqual(await second.client.read('plain'), ['a', 'b']);
       assert.deepEqual(await second.client.read(orders), fixture.values);
     });
+
+scenario('a late deletion of an interrupted clone removes no point file of its plan', async (fixture) => {
+  const { cluster } = fixture;
+  await fill(fixture);
+  const own = prepareMachine(fixture, true);
+  own.ignoresChecksums = true;
+  let unverified: string | undefined;
+  const deleted: string[] = [];
+  let isKilled = false;
+  own.onRequest = (operation, key) => {
+    const isPlan = operation === 'put' && key.includes('/points/owner-');
+    if (isKilled) {
+      if (isPlan) for (const late of deleted) own.objects.delete(late);
+      return;
+    }
+    if (operation === 'delete' && key === unverified) deleted.push(key);
+    isKilled = isPlan || deleted.length > 0;
+    if (isKilled) cluster.kill(4);
+    else if (unverified === undefined && operation === 'get' && key.includes('/copies/')) unverified = key;
+    else return;
+    throw new ObjectStoreError('unavailable', 'the request has timed out');
+  };
+  startClone(fixture);
+  await cluster.until(() => isKilled);
+  const second = startClone(fixture);
+  await second.started;
+  assert.deepEqual(await second.client.read('plain'), ['a', 'b']);
+});

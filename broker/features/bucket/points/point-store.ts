@@ -27,6 +27,7 @@ import {
   pointId,
   pointKey,
   pointsPrefix,
+  writerOfPointFile,
 } from '../rules/point-key.ts';
 import type { RemoteObject } from '../rules/object-key.ts';
 import { type ListedTerm, parseTermKey } from '../rules/term.ts';
@@ -136,7 +137,10 @@ export class PointStore {
       keys.push(keyOf(keys.length));
       return this.#put(keys.at(-1)!, [content], { bytes: content.length, crc });
     });
-    for (const failed of keys.slice(0, -1)) await this.delete(failed);
+    // A restarted clone may find a failed point file intact, and name it in its plan. A late deletion would then destroy it, so it is
+    // left to the pruning of points. Nothing names the key of an object.
+    for (const failed of keys.slice(0, -1))
+      if (writerOfPointFile(failed) === undefined) await this.delete(failed);
     return keys.at(-1)!;
   }
 
