@@ -2,7 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
+import { restoreTopic } from '../../../client/admin/topic-restore.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { eraseAndElect } from './election-fixture.ts';
 import { exported } from './invalid-fixture.ts';
 import { takeOver } from './owner-fixture.ts';
 import { clientOf, loseAll, restore, restoring, served } from './restore-fixture.ts';
@@ -81,3 +83,69 @@ scenario('a return keeps the objects of the other history', async (fixture) => {
   await fixture.sleep(10_000);
   await assertWhole(fixture, 3);
 });
+
+scenario('a cluster that takes its bucket back has no invalid record in its log', async (fixture) => {
+  await fixture.cluster.create(orders, 1);
+  const a = await save(fixture, ['a0']);
+  await goTo(fixture, a);
+  const b = await save(fixture, ['b1'], 1);
+  await goTo(fixture, a);
+  await save(fixture, ['c1']);
+  await takeOver(fixture, [`${restoring}@${b}`]);
+  await takeRestorePoint(clientOf(fixture).cluster, true);
+  assert.deepEqual(await served(fixture), ['a0', 'c1']);
+  assert.deepEqual(await exported(fixture), ['b1']);
+});
+
+/** A restore undoes the deletion of `a0`, and takes its epochs from a trailer that lacks `a0`. The person then returns to the log without it. */
+async function leaveRescuedLog(fixture: TieredFixture): Promise<number> {
+  await fixture.cluster.create(orders, 1, tiered);
+  const a = await save(fixture, ['a0']);
+  await goTo(fixture, a);
+  await save(fixture, ['b1'], 1);
+  const shortened = await save(fixture, ['b2']);
+  await goTo(fixture, a);
+  assert.deepEqual(await served(fixture), ['a0', 'b1', 'b2']);
+  const rescued = await save(fixture, []);
+  await goTo(fixture, shortened);
+  assert.deepEqual(await served(fixture), ['b1', 'b2']);
+  return rescued;
+}
+
+for (const later of [[], ['d3']])
+  scenario(
+    `a point with ${later.length} later objects has its records of unknown epochs`,
+    async (fixture) => {
+      const rescued = await leaveRescuedLog(fixture);
+      await save(fixture, later);
+      await goTo(fixture, rescued);
+      assert.deepEqual(await served(fixture), ['a0', 'b1', 'b2', ...later]);
+      assert.deepEqual(await exported(fixture), []);
+    },
+  );
+
+scenario('the restore of a topic has the records of unknown epochs', async (fixture) => {
+  const point = await leaveRescuedLog(fixture);
+  await restoreTopic(clientOf(fixture).cluster, { topic: orders, as: 'copy', point });
+  await fixture.cluster.untilWhole();
+  assert.deepEqual(await served(fixture, 'copy'), ['a0', 'b1', 'b2']);
+});
+
+for (const hasPoint of [true, false])
+  scenario(
+    `a cluster that takes its bucket back keeps the records of an election ${hasPoint ? 'before' : 'after'} its last point`,
+    async (fixture) => {
+      await fixture.cluster.create(orders, [3]);
+      const before = await save(fixture, ['lost']);
+      await eraseAndElect(fixture, 3);
+      await fixture.untilLeads(3);
+      await fixture.write(2);
+      await fixture.deleteBefore(1);
+      if (hasPoint) await save(fixture, []);
+      assert.deepEqual(await exported(fixture), ['lost']);
+      await takeOver(fixture, [`${restoring}@${before}`]);
+      await takeRestorePoint(clientOf(fixture).cluster, true);
+      await fixture.sleep(1_000);
+      assert.deepEqual(await exported(fixture), ['lost']);
+    },
+  );

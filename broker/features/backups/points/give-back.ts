@@ -98,11 +98,13 @@ async function invalidateOthers(
     const notes = known.get(key) ?? [];
     const outdated = foreignEpochs.outdatedNotes(partition, notes);
     const log = ownLogs.get(key);
-    // The other cluster may have restored a history that this one had left, and deleted the notes of those records.
-    if (log !== undefined && generationOf(image) > 0) {
+    if (log !== undefined) {
+      outdated.push(...foreignEpochs.disprovedNotes(log, objects, notes));
+      // The other cluster may have restored a history that this one had left, and deleted the notes of those records.
+      const isReturn = foreignEpochs.hasLeftHistory(partition);
       const ranges = [...(inAllPoints.get(key) ?? []).flatMap(pointFileRanges), ...objects];
       const noted = notes.filter((note) => !outdated.includes(note));
-      for (const missing of ofOtherHistories(log, { ranges, noted, isReturn: true }))
+      for (const missing of ofOtherHistories(log, { ranges, noted, isReturn }))
         await invalidations.write({ ...place, ...missing }, keepMs);
     }
     for (const note of outdated) await invalidations.delete(note);

@@ -14,7 +14,7 @@ import type { InvalidatedPartition, Invalidation } from '../../bucket/rules/inva
 import { partitionPrefix } from '../../bucket/rules/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import { LostRecords, type RecordsInBucket, topicNamesIn } from '../rules/restore/lost-records.ts';
-import { ofOtherHistories, wasLeft } from '../rules/restore/other-histories.ts';
+import { disprovedBy, ofOtherHistories, wasLeft } from '../rules/restore/other-histories.ts';
 import type { PlanDraft } from '../rules/restore/plan-draft.ts';
 import { highestEpochOf, listObjects, partitionsWithObjects } from './object-listings.ts';
 import type { RestoreRun } from './restore-run.ts';
@@ -63,6 +63,7 @@ export async function writeRestoreInvalidations(
   );
   const knownByPartition = Map.groupBy(knownInvalidations, partitionKey);
   const isReturn = wasLeft(chosen.point.timeMs, chosen.points);
+  const undone = new Map(lost.undone(knownInvalidations).map((one) => [one.invalidation, one.logStart]));
   const invalidationsOf = async (records: RecordsInBucket): Promise<Invalidation[]> => {
     switch (lost.fateOf(records)) {
       case 'restored': {
@@ -73,8 +74,11 @@ export async function writeRestoreInvalidations(
         const prefix = partitionPrefix(chosen.clusterId, records.topicId, records.index);
         const objects = needsObjects ? await listObjects(run, prefix, 0) : [];
         const ranges = [...(savedByPartition.get(key) ?? []).flatMap(pointFileRanges), ...objects];
-        const noted = [...own, ...known];
-        return [...own, ...ofOtherHistories(lost.logOf(records), { ranges, noted, isReturn })];
+        const log = lost.logOf(records);
+        const disproved = disprovedBy(log, objects, known);
+        for (const one of disproved) undone.set(one, log.startOffset);
+        const noted = [...own, ...known.filter((one) => !disproved.includes(one))];
+        return [...own, ...ofOtherHistories(log, { ranges, noted, isReturn })];
       }
       case 'purged':
         return [];
@@ -102,9 +106,9 @@ export async function writeRestoreInvalidations(
     },
   );
   await processInParallel(
-    lost.undone(knownInvalidations),
+    undone,
     () => requestsInFlight,
-    ({ invalidation, logStart }) => store.undo(invalidation, logStart),
+    ([invalidation, logStart]) => store.undo(invalidation, logStart),
   );
   return notes;
 }

@@ -1,14 +1,11 @@
 // Finds and reads the records of one partition of a restore point: first those in objects, then those in point files. Each download is verified.
 // All calls reject with ObjectStoreError while the bucket fails, and with RestoreError if records are missing or damaged.
 
-import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { BrokerPorts } from '../../../ports.ts';
-import { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import { decodeTrailer, isIntactBlock } from '../../bucket/rules/object-format.ts';
-import { partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
-import { startAfterInvalid } from '../../bucket/rules/object-runs.ts';
+import { partitionPrefix } from '../../bucket/rules/object-key.ts';
 import { pointFileKey } from '../../bucket/rules/point-key.ts';
 import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
 import { listObjects } from '../restore/object-listings.ts';
@@ -40,38 +37,16 @@ export interface SavedRun {
 
 const lost = (key: string): RestoreError => new RestoreError(`${key} is missing or damaged`);
 
-/**
- * Returns the offset from which the leader epochs of the partition identify the valid objects. Epochs from a later
- * trailer may begin above the start of the point. Below them, only the invalidations tell which objects are invalid.
- * `startAfterInvalid` returns the first offset at which no invalid object looks valid.
- */
-async function firstValidOffset(
-  { ports, calls, retry, store }: SavedBucket,
-  { topicId, index, startOffset, epochs }: SavedPartition,
-  objects: readonly RemoteObject[],
-): Promise<number> {
-  if ((epochs[0]?.startOffset ?? 0) <= startOffset) return startOffset;
-  const invalidations = new InvalidationStore({
-    calls,
-    retry,
-    crc32c: ports.crc32c,
-    clusterId: store.clusterId,
-  });
-  const known = await invalidations.list(topicId, index);
-  return Math.max(startOffset, startAfterInvalid(objects, epochs as EpochStart[], known));
-}
-
 /** The objects with the records below `filesOffset`, sorted by their first valid offset. They may overlap, or leave gaps. */
 export async function validObjects(bucket: SavedBucket, saved: SavedPartition): Promise<ValidObject[]> {
   if (!hasObjects(saved)) return [];
   const prefix = partitionPrefix(bucket.store.clusterId, saved.topicId, saved.index);
   const listed = await listObjects(bucket, prefix, saved.startOffset);
-  const validFrom = await firstValidOffset(bucket, saved, listed);
   // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
   return validPartsOf(
     saved,
     listed.filter(({ isWhole }) => isWhole),
-    validFrom,
+    saved.startOffset,
   );
 }
 

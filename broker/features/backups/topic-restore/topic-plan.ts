@@ -67,11 +67,11 @@ export async function planTopicRestore(
   return { plan, configs, partitions: await findOffsets(bucket, saved, continues) };
 }
 
-/** Extends a tiered partition by the objects that were uploaded after its point. The start stays, so that lost records show as missing. */
+/** Extends a tiered partition by the objects that were uploaded after its point. The start moves past lost and invalid objects. */
 export async function continued(bucket: BrokerBucket, inPoint: SavedPartition): Promise<SavedPartition> {
   if (!inPoint.isTiered) return inPoint;
   const { saved } = await withNewestObjects(bucket, bucket.store, inPoint);
-  return { ...saved, startOffset: inPoint.startOffset };
+  return { ...saved, startOffset: Math.max(saved.startOffset, inPoint.startOffset) };
 }
 
 /**
@@ -95,7 +95,7 @@ async function findOffsets(
       (file) => files.get(pointFileKey(store.clusterId, saved, file)) === file.bytes,
     );
     const { endOffset, timeMs } = saved;
-    found[saved.index] = { savedStartOffset: saved.startOffset, startOffset, endOffset, timeMs };
+    found[saved.index] = { savedStartOffset: inPoint.startOffset, startOffset, endOffset, timeMs };
   };
   await processInParallel(partitions, () => listingsInFlight, find);
   return found;

@@ -23,7 +23,12 @@ import { logInvalid } from './invalid-log.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
 import { findInvalidObjects } from './invalid-objects.ts';
 import { type InvalidObject, type PointWithContent, withoutDestroyed } from '../rules/invalid-parts.ts';
-import { planReview, keysWithoutObjects, missedInvalidations } from '../rules/review-plan.ts';
+import {
+  planReview,
+  keysWithoutObjects,
+  lossesBeforeTakeover,
+  missedInvalidations,
+} from '../rules/review-plan.ts';
 
 export interface InvalidReviewOptions extends InheritedPointFilesOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
@@ -101,7 +106,11 @@ export class InvalidReview {
     const listed = await this.#options.invalidations.list();
     for (const note of await this.#inherited.missingNotes(points, listed))
       listed.push(await this.#options.invalidations.write(note, this.#keepMs));
-    for (const missed of missedInvalidations(points, listed))
+    const image = this.#options.metadata.image();
+    const oldestMs = ports.clock.wall() - this.#keepMs;
+    for (const missed of missedInvalidations(points, listed, (one) =>
+      lossesBeforeTakeover(image, one, oldestMs),
+    ))
       listed.push(
         await this.#options.invalidations.write({ ...missed, sinceMs: ports.clock.wall() }, this.#keepMs),
       );

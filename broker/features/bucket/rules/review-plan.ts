@@ -5,13 +5,17 @@
 // - A *point file* belongs to a restore point, and has batches that no object of tiered storage has.
 
 import {
+  affects,
   invalidationOf,
   lowestInvalidations,
   type ListedInvalidation,
   overlapInvalidation,
   type Invalidation,
   type InvalidatedPartition,
+  unnotedInvalidations,
 } from './invalidation.ts';
+import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
+import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { bucketLimits } from '../../../limits.ts';
@@ -69,13 +73,27 @@ export function keysWithoutObjects(
   );
 }
 
+/** The losses of elections between `afterMs` and the last change of the owner. The former owner may have deleted their invalidations. */
+export function lossesBeforeTakeover(
+  image: MetadataImage,
+  { topicId, index }: InvalidatedPartition,
+  afterMs: number,
+): PossibleLoss[] {
+  const losses = storedTopic(image.topics, topicId)?.partitions[index]?.losses ?? [];
+  return losses.filter(
+    ({ offset, atMs }) => offset < 0 && afterMs < atMs && atMs < restoreStateOf(image).ownerSinceMs,
+  );
+}
+
 /**
  * Returns the missing invalidations for point files that the newest point contradicts. A leader may have stopped before it could write
  * them. A point contradicts a file if a later leader epoch of its log begins before the records of the file end.
+ * If the start of the log has passed the file, only `lossesOf` tells that its records may be lost.
  */
 export function missedInvalidations(
   points: readonly PointWithContent[],
   listed: readonly ListedInvalidation[],
+  lossesOf: (partition: InvalidatedPartition) => readonly PossibleLoss[],
 ): MissedInvalidation[] {
   const newest = points.at(-1)!.point;
   const invalidationsByPartition = Map.groupBy(listed, partitionKey);
@@ -88,10 +106,13 @@ export function missedInvalidations(
   // A partition with an older time was not saved in the newest point, and only repeats an earlier one.
   for (const saved of newest.partitions.filter(({ timeMs }) => timeMs === newest.timeMs)) {
     const known = invalidationsByPartition.get(partitionKey(saved)) ?? [];
+    const ofLosses = unnotedInvalidations(lossesOf(saved), saved, known);
     const missing = (olderByPartition.get(partitionKey(saved)) ?? [])
       .flatMap(pointFileRanges)
       .filter((range) => invalidationOf(range, known) === undefined)
-      .flatMap((range) => overlapInvalidation(range, saved) ?? []);
+      .flatMap(
+        (range) => ofLosses.find((one) => affects(one, range)) ?? overlapInvalidation(range, saved) ?? [],
+      );
     for (const invalidation of lowestInvalidations(missing)) {
       const { topicId, index } = saved;
       image ??= imageOf(newest.metadata);

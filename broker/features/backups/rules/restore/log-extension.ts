@@ -15,7 +15,7 @@ import { affects, type Invalidation, lastRecordEpoch } from '../../../bucket/rul
 import type { RemoteObject } from '../../../bucket/rules/object-key.ts';
 import { runsOf, startAfterInvalid } from '../../../bucket/rules/object-runs.ts';
 import { type ValidOffsets, validOffsets } from '../../../bucket/rules/valid-offsets.ts';
-import { ofOtherHistories } from './other-histories.ts';
+import { disprovedBy, endsWithin, ofOtherHistories } from './other-histories.ts';
 
 /** The content of the bucket for one partition. */
 export interface PartitionListing {
@@ -95,9 +95,11 @@ export function extendedTo(
   // The trailer lacks the epochs that retention had removed at its upload. An invalid object of such an epoch could look valid,
   // so the log starts after it. The restore of another history may have deleted its invalidation, so the epochs of the point count too.
   const ofPoint = ofOtherHistories(saved, { ranges: objects, noted: [], isReturn: true });
+  const disproved = disprovedBy(saved, objects, invalidations).filter((one) => endsWithin(one, saved));
+  const holding = invalidations.filter((one) => !disproved.includes(one));
   const startOffset = Math.max(
     saved.startOffset,
-    startAfterInvalid(objects, epochs, [...invalidations, ...ofPoint]),
+    startAfterInvalid(objects, epochs, [...holding, ...ofPoint]),
   );
   const end = runsOf(usable, epochs, startOffset).at(-1)?.end ?? 0;
   if (end <= saved.endOffset) return undefined;

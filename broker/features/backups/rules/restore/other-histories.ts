@@ -6,6 +6,7 @@
 //
 // A restore of B deletes the invalidations of b1 and b2. A later restore of C must write them again, although the points of B are older.
 // If C starts at 3 by then, it has forgotten its earlier epochs, and cannot tell a1 from b1. So all epochs that it lacks are kept.
+// That also marks a0 and a1. A log that still has these records *disproves* their invalidation.
 
 import type { EpochStart } from '../../../../../common/base/leader-epochs.ts';
 import {
@@ -69,3 +70,25 @@ export function ofOtherHistories(log: LogHistory, { ranges, noted, isReturn }: O
   });
   return lowestInvalidations(missing);
 }
+
+/**
+ * Returns the invalidations of single epochs, as `ofOtherHistories` makes them, that mark records of the log. The epochs of a log may
+ * begin after its start, and only the `objects` tell the epochs there.
+ */
+export function disprovedBy<Note extends Invalidation>(
+  log: LogHistory,
+  objects: readonly EpochRange[],
+  noted: readonly Note[],
+): Note[] {
+  const marksLog = (note: Note, object: EpochRange): boolean => {
+    const valid = affects(note, object) && validOffsets(object, log.epochs as EpochStart[], log.startOffset);
+    return !!valid && Math.max(valid.from, note.offset) < Math.min(valid.end, log.endOffset);
+  };
+  return noted
+    .filter(({ firstEpoch, endEpoch, removed }) => removed === undefined && endEpoch === firstEpoch + 1)
+    .filter((note) => isUndone(note, log) || objects.some((object) => marksLog(note, object)));
+}
+
+/** False for the invalidation of an election after the point that has `log`. Such a point is too old to disprove it. */
+export const endsWithin = ({ endEpoch }: Invalidation, log: LogHistory): boolean =>
+  endEpoch <= (log.epochs.at(-1)?.epoch ?? -1);
