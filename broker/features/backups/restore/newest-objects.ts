@@ -85,5 +85,5 @@ export async function withNewestObjects(
   const invalidations = knownInvalidations ?? (await invalidationStore.list(inPoint.topicId, inPoint.index));
   const saved = await extended(run, store, inPoint, { objects, invalidations });
   const highestEpoch = listed.reduce((highest, { leaderEpoch }) => Math.max(highest, leaderEpoch), -1);
-  return { ...coverageOf(saved, inPoint.startOffset, objects), highestEpoch };
+  return { ...coverageOf(saved, inPoint, { objects, invalidations }), highestEpoch };
 }

@@ -6,7 +6,7 @@
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import { affects, type EpochRange, type Invalidation } from './invalidation.ts';
+import { affects, covers, type EpochRange, type Invalidation } from './invalidation.ts';
 import { type ValidOffsets, validOffsets } from './valid-offsets.ts';
 
 /**
@@ -49,3 +49,35 @@ export function startAfterInvalid(
   const invalid = older.filter((object) => known.some((invalidation) => affects(invalidation, object)));
   return invalid.reduce((start, { endOffset }) => Math.max(start, Math.min(endOffset, first.startOffset)), 0);
 }
+
+/** The last object before a gap, and the first offset of that gap. */
+export interface GapEdge<Range extends EpochRange> {
+  readonly object: Range;
+  readonly offset: number;
+}
+
+/** Finds the gaps between `from` and `end` that have objects before them, the last one first. */
+export function gapEdges<Range extends EpochRange>(
+  objects: readonly Range[],
+  history: readonly EpochStart[],
+  { from, end }: ValidOffsets,
+): GapEdge<Range>[] {
+  const runEnds = new Set(runsOf(objects, history, from).map((run) => run.end));
+  return objects
+    .map((object) => ({ object, offset: validOffsets(object, history, from)?.end ?? end }))
+    .filter(({ offset }) => offset < end && runEnds.has(offset))
+    .sort((left, right) => right.offset - left.offset);
+}
+
+/**
+ * True if the start of the log had passed all records before the gap. Such a gap is no damage: a leader uploads nothing below its start,
+ * and older objects may wait for their deletion, or be kept. A log that began before the gap would stop each reader there.
+ *
+ * The proof is a start that the log is known to have reached, or a note that keeps the object.
+ */
+export const wasPassed = (
+  { object, offset }: GapEdge<EpochRange>,
+  knownStart: number,
+  invalidations: readonly Invalidation[],
+): boolean =>
+  offset <= knownStart || invalidations.some((note) => note.removed !== undefined && covers(note, object));

@@ -21,7 +21,13 @@ import {
 } from '../../bucket/rules/invalidation.ts';
 import { decodeTrailer, type ObjectTrailer } from '../../bucket/rules/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
-import { runsOf, startAfterInvalid } from '../../bucket/rules/object-runs.ts';
+import {
+  type GapEdge,
+  gapEdges,
+  runsOf,
+  startAfterInvalid,
+  wasPassed,
+} from '../../bucket/rules/object-runs.ts';
 import { type LostMarker, markersAfter } from '../../bucket/rules/open-transactions.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BucketCalls } from '../../bucket/bucket-calls.ts';
@@ -157,6 +163,23 @@ export async function findLostMarkers(
   });
 }
 
+/** Finds the last gap that a deletion has left. `epochs` are those of the newest trailer, and begin at the log start of its leader. */
+async function lastPassedGap(
+  context: ContinuationContext,
+  edges: readonly GapEdge<RemoteObject>[],
+  epochs: readonly EpochStart[],
+  invalidations: readonly ListedInvalidation[],
+): Promise<number | undefined> {
+  for (const edge of edges) {
+    if (wasPassed(edge, 0, invalidations)) return edge.offset;
+    if (!wasPassed(edge, epochs[0]?.startOffset ?? 0, [])) continue;
+    // An imported log may never have had epochs for its first records. Nobody has deleted those.
+    const trailer = await trailerOfIntact(context, edge.object);
+    if (trailer !== undefined && trailer.epochs.length > 0) return edge.offset;
+  }
+  return undefined;
+}
+
 /**
  * Finds where the log must continue. Resolves to undefined if the log stays as it is. Rejects with ObjectStoreError.
  */
@@ -177,8 +200,10 @@ export async function findContinuation(
     // A trailer lacks the oldest leader epochs, so an old invalid object could look valid. `startAfterInvalid` returns
     // the first offset at which that cannot happen.
     const start = Math.max(log.logStartOffset, startAfterInvalid(objects, history, invalidations));
+    const edges = gapEdges(objects, history, { from: start, end });
+    const passed = await lastPassedGap(context, edges, epochs, invalidations);
     // The log will start at the first run, because the former leader has deleted the objects before it.
-    const runs = runsOf(objects, history, start);
+    const runs = runsOf(objects, history, passed ?? start);
     if (runs.length === 0) continue;
     // If a gap between the runs has records that this disk still has, the log stays as it is. The later objects then
     // become invalid, and can be exported.

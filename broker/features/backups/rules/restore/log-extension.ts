@@ -13,7 +13,7 @@ import type { SavedPartition } from '../../../../../common/protocol/generated/re
 import { leaderEpochJump } from '../../../../core/metadata/feature-records/restore-state.ts';
 import { affects, type Invalidation, lastRecordEpoch } from '../../../bucket/rules/invalidation.ts';
 import type { RemoteObject } from '../../../bucket/rules/object-key.ts';
-import { runsOf, startAfterInvalid } from '../../../bucket/rules/object-runs.ts';
+import { gapEdges, runsOf, startAfterInvalid, wasPassed } from '../../../bucket/rules/object-runs.ts';
 import { type ValidOffsets, validOffsets } from '../../../bucket/rules/valid-offsets.ts';
 import { disprovedBy, endsWithin, ofOtherHistories } from './other-histories.ts';
 
@@ -31,8 +31,8 @@ export interface FoundPartition {
   /** The highest leader epoch of all objects, valid or not. -1 if there is no object. */
   readonly highestEpoch: number;
   /**
-   * The offsets of the point that no object has any more. If they were the first ones, the log starts after them.
-   * Otherwise a fetch of them fails.
+   * The offsets of the point that no object has any more, and deleted ones before them. If they were the first ones, the log
+   * starts after them. Otherwise a fetch of them fails.
    */
   readonly missing: readonly ValidOffsets[];
 }
@@ -106,19 +106,35 @@ export function extendedTo(
   return { ...saved, startOffset, filesOffset: end, endOffset: end, epochs: [...epochs], files: [] };
 }
 
-/** Moves the start of `saved` to its first object, and finds the gaps from `pointStart` on, which was its start in the point. */
+/** Skips the objects that a deletion has left before a gap. They are inherited, so the new cluster keeps them. */
+function startAfterPassed(
+  saved: SavedPartition,
+  inPoint: SavedPartition,
+  { objects, invalidations }: PartitionListing,
+): number {
+  const { startOffset: from, filesOffset: end, epochs } = saved;
+  // The epochs of a trailer begin at the log start. Those of an imported log may begin later, so only a move counts.
+  const first = epochs[0]?.startOffset ?? 0;
+  const knownStart = first > (inPoint.epochs[0]?.startOffset ?? 0) ? first : 0;
+  const edges = gapEdges(objects, epochs as EpochStart[], { from, end });
+  return edges.find((edge) => wasPassed(edge, knownStart, invalidations))?.offset ?? from;
+}
+
+/** Moves the start of `saved` to its first usable object, and finds the gaps from the start that it had in the point. */
 export function coverageOf(
   saved: SavedPartition,
-  pointStart: number,
-  objects: readonly RemoteObject[],
+  inPoint: SavedPartition,
+  listing: PartitionListing,
 ): Omit<FoundPartition, 'highestEpoch'> {
-  const { startOffset, filesOffset } = saved;
+  const { objects } = listing;
+  const { filesOffset } = saved;
+  const startOffset = startAfterPassed(saved, inPoint, listing);
   const runs = runsOf(objects, saved.epochs as EpochStart[], startOffset).filter(
     ({ from }) => from < filesOffset,
   );
   // A run is a range that objects cover without a gap. So the gaps lie before each run, and between the last run and the point files.
   const missing = [...runs, { from: filesOffset }]
-    .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? pointStart, end: from }))
+    .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? inPoint.startOffset, end: from }))
     .filter(({ from, end }) => from < end);
   const endsLog = (object: RemoteObject): boolean =>
     object.endOffset === saved.endOffset &&
