@@ -57,6 +57,7 @@ function collectCommits(
 }
 
 export class CopiedOffsets {
+  readonly #source: Fixture;
   readonly #target: Fixture;
   readonly #atSource: ReadonlyMap<string, readonly StoredCommit[]>;
   readonly #atTarget: ReadonlyMap<string, readonly StoredCommit[]>;
@@ -64,6 +65,7 @@ export class CopiedOffsets {
   readonly #formerEnds = new Map<PartitionHistory, number>();
 
   constructor(source: Fixture, target: Fixture) {
+    this.#source = source;
     this.#target = target;
     this.#atSource = collectCommits(source);
     this.#atTarget = collectCommits(target, (commit) => this.#check(commit));
@@ -82,7 +84,10 @@ export class CopiedOffsets {
       if (!key.endsWith(` in ${name}`) || this.#hasLocalCommit(commits[0]!.groupId)) continue;
       if ([...commits, ...copies].some(({ record }) => record.lostAtMs > 0)) continue;
       const first = commits.findLastIndex(({ record }) => record.committedAtMs! < sinceMs);
-      const valid = commits.slice(first).map(({ offset }) => offset && Math.min(offset, end));
+      const valid = commits
+        .slice(first)
+        .flatMap((commit) => [commit.offset, ...this.#firstUnread(commit)])
+        .map((offset) => offset && Math.min(offset, end));
       if (first < 0 || valid.includes(undefined)) continue;
       const copied = copies.at(-1)?.offset;
       if (!valid.includes(copied))
@@ -90,6 +95,15 @@ export class CopiedOffsets {
       this.#target.count('offset of a group that equals its source');
     }
     return undefined;
+  }
+
+  /** After a loss, the epoch of a commit may say that its client has read lost records. Returns the first offset of those that replace them. */
+  #firstUnread({ topic, partition, offset = 0, leaderEpoch }: StoredCommit): number[] {
+    const image = this.#source.topicNamed(topic);
+    if (image?.partitions[partition] === undefined || leaderEpoch < 0) return [];
+    const { records, hasChanged } = this.#source.ledger.of(image.id, partition);
+    const newer = records.slice(0, offset).find((one) => one && one.epoch > leaderEpoch);
+    return hasChanged && newer !== undefined ? [newer.offset] : [];
   }
 
   #hasLocalCommit(groupId: string): boolean {
