@@ -200,6 +200,25 @@ test('the second commit of a member does not end the doubt about its first one',
   assert.equal(group.follow(), 20);
 });
 
+test('the constant epoch of a member does not hold the copy of its offset at a cut for ever', () => {
+  const group = new LossyGroup();
+  group.readUpTo(10, 0);
+  group.elect({ 0: 0, 2: 20 });
+  group.follow();
+  const member = { memberId: 'a', generation: group.beat({ memberId: 'a' }).epoch, version: 9 };
+  const servedEpoch = (offset: number, leaderEpoch: number): number => {
+    assert.deepEqual(group.commit({ topicId, offsets: [offset], leaderEpoch, ...member }), ['NONE']);
+    return group.do('fetchOffsets', { groupId: 'g', topics: null }).topics[0]!.partitions[0]!.leaderEpoch;
+  };
+  assert.equal(servedEpoch(30, 0), 0, 'it may be a late commit of lost records');
+  group.nowMs += 10 * minute;
+  assert.equal(servedEpoch(20, 0), 0);
+  assert.equal(servedEpoch(40, 0), -1);
+  group.restartBroker();
+  assert.equal(servedEpoch(50, 0), -1);
+  assert.equal(servedEpoch(60, 2), 2);
+});
+
 for (const minutes of [-60, 60])
   test(`a group follows a loss in the same way if the clock of the controller differs by ${minutes} minutes`, () => {
     const group = new LossyGroup();

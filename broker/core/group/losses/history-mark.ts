@@ -179,24 +179,34 @@ export function markedCommit(
   const lossEpoch =
     due === undefined ? Math.max(last.leaderEpoch, before?.lossEpoch ?? -1) : due.leaderEpoch - 1;
   const doubtedEpoch = firstDoubtedEpoch(partition, before);
+  // Losses that the group has followed at once share one cut.
+  const cutOf = (loss: PossibleLoss): number =>
+    (cuts.find(({ leaderEpoch }) => leaderEpoch >= loss.leaderEpoch) ?? loss).offset;
+  const seemsLostIn = (loss: PossibleLoss): boolean =>
+    value.leaderEpoch < loss.leaderEpoch && value.offset > cutOf(loss);
+  // A coordinator has accepted an offset beyond the cut. After a restart all losses look new, which must not renew the doubt.
+  const hasPassed = (loss: PossibleLoss): boolean =>
+    before !== undefined && cutOf(loss) >= 0 && stored!.offset > cutOf(loss);
   const mayHaveMissed = (loss: PossibleLoss): boolean => {
-    if (value.leaderEpoch >= loss.leaderEpoch) return false;
-    // Losses that the group has followed at once share one cut.
-    const cut = (cuts.find(({ leaderEpoch }) => leaderEpoch >= loss.leaderEpoch) ?? loss).offset;
-    if (value.offset <= cut) return false;
+    if (!seemsLostIn(loss)) return false;
     // A doubt lasts until the leader has answered.
     if (doubtedEpoch < Infinity) return loss.leaderEpoch >= doubtedEpoch;
     // The members of a group with an offset here were fenced, and have read that offset since.
     if (isOfMember && stored !== undefined) return false;
-    // A coordinator has accepted an offset beyond the cut. After a restart all losses look new, which must not renew the doubt.
-    const hasPassed = before !== undefined && cut >= 0 && stored!.offset > cut;
     const hasConstantEpoch = value.leaderEpoch >= 0 && value.leaderEpoch === stored?.leaderEpoch;
-    if (hasPassed && (hasConstantEpoch || loss !== last)) return false;
+    if (hasPassed(loss) && (hasConstantEpoch || loss !== last)) return false;
     return partition.ageMsOf(loss) < doubtMs;
   };
   const followed = partition.losses.filter(({ leaderEpoch }) => leaderEpoch <= lossEpoch);
   const first = followed.findIndex(mayHaveMissed);
-  return withHistoryMark(value, { lossEpoch, doubts: first < 0 ? 0 : followed.length - first, cuts });
+  const mark = { lossEpoch, doubts: first < 0 ? 0 : followed.length - first, cuts };
+  // A mirror lowers an offset whose epoch has ended at a cut. Long after the fence, such an epoch of a member is a constant, so it is dropped.
+  const isLongPast = (loss: PossibleLoss): boolean =>
+    partition.ageMsOf(loss) >= doubtMs || (hasPassed(loss) && stored!.leaderEpoch < 0);
+  const isTrusted = isOfMember && stored !== undefined && !isUnchecked(partition, stored);
+  const crossed = followed.filter(seemsLostIn);
+  const hasFalseEpoch = isTrusted && crossed.length > 0 && crossed.every(isLongPast);
+  return withHistoryMark(hasFalseEpoch ? { ...value, leaderEpoch: -1 } : value, mark);
 }
 
 /**
