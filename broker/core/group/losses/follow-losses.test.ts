@@ -191,6 +191,15 @@ for (const steps of [
     assert.equal(group.follow(), 20);
   });
 
+test('a group notes the cut of a loss before its first commit, although a second loss precedes the answer', () => {
+  const group = new LossyGroup();
+  group.elect({ 0: 0, 2: 20 });
+  group.commit({ topicId, offsets: [10], leaderEpoch: 0 });
+  group.elect({ 0: 0, 2: 20, 4: 50 });
+  assert.equal(group.follow(), 10);
+  assert.equal(group.readUpTo(40, 0), 20);
+});
+
 test('the second commit of a member does not end the doubt about its first one', () => {
   const group = new LossyGroup();
   const { epoch: generation } = group.beat({ memberId: 'a' });

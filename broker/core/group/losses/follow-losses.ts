@@ -176,14 +176,16 @@ function followed(
   if (due.length > 0) {
     const dueCut = cutOf(due, { losses: image.losses, cuts: earlier }, endOf);
     const missed = missedCut(image, value, endOf, dueCut);
-    if (dueCut === undefined || missed === undefined) return undefined;
+    const losses = image.losses.filter((loss) => loss.leaderEpoch < due[0]!.leaderEpoch);
+    const passed = allCuts({ ...image, losses }, earlier, endOf);
+    if (dueCut === undefined || missed === undefined || passed === undefined) return undefined;
     const cut = Math.min(dueCut, missed);
     const mayReopen = missed < Infinity || due.some((loss) => reopensTransactions(loss, mirror, partition));
     // Retention may have passed an old cut. A consumer below the log start would jump to the end, with `auto.offset.reset=latest`.
     const named = mayReopen || value.offset > cut ? endOf(leaderEpoch, cut)?.endOffset : cut;
     if (named === undefined) return undefined;
     const cutOffset = mayReopen ? named : Math.max(named, cut);
-    const cuts = [...earlier, { leaderEpoch: lossEpoch, offset: cut }];
+    const cuts = [...passed, { leaderEpoch: lossEpoch, offset: cut }];
     // Some clients repeat the epoch that they have fetched in all their commits, so it is dropped.
     const offset = value.offset > cutOffset ? cutOffset : value.offset;
     return withHistoryMark({ ...value, offset, leaderEpoch: -1 }, { lossEpoch, doubts: 0, cuts });
