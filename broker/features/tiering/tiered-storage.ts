@@ -267,10 +267,13 @@ export class TieredStorage implements Tiering {
     const manager = this.objectManagerOf(leader);
     // After a start during an outage, the owner of the objects is unknown. Followers must not wait for that.
     const maySkip =
-      manager?.isTiered === true &&
+      manager !== undefined &&
       this.bucket.feature.isRaised &&
       this.bucket.link.ownership.problem === undefined;
-    return maySkip ? this.#resumptions.decide(manager, id, position) : copy;
+    if (!maySkip) return copy;
+    if (manager.isTiered) return this.#resumptions.decide(manager, id, position);
+    const isUnreadable = this.check.problem !== undefined || manager.place.damages.problems.length > 0;
+    return isUnreadable ? this.#resumptions.skipRemote(manager, id, position) : copy;
   }
 
   /** False while a replica that an unclean election has chosen still compares its log with the bucket. */

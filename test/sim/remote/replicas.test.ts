@@ -80,6 +80,32 @@ for (const why of ['its broker has no bucket', 'remote.log.copy.disable is set']
     assert.deepEqual(await cluster.values(3), fixture.values);
   });
 
+for (const ending of ['remote.log.copy.disable', 'the end of caudal.remote.all.topics'] as const)
+  for (const fault of ['the bucket is down', 'an object is missing'] as const)
+    scenario(`after ${ending}, a new replica joins the ISR although ${fault}`, async (fixture) => {
+      const { cluster, admin, bucket } = fixture;
+      const { 'remote.storage.enable': _enabled, ...settings } = tiered;
+      await admin.set('broker', 'caudal.remote.all.topics', 'true');
+      await cluster.create(orders, [1, 2, 3], settings);
+      await fixture.writeObjects(2, 1, 2, 3);
+      await admin.set('topic', 'local.retention.ms', -2);
+      if (ending === 'remote.log.copy.disable') await admin.set('topic', ending, 'true');
+      else await admin.set('broker', 'caudal.remote.all.topics', 'false');
+      const key = fixture.keys[1]!;
+      const object = bucket.objects.get(key)!;
+      if (fault === 'the bucket is down') bucket.refusal = 'unavailable';
+      else bucket.objects.delete(key);
+      cluster.erase(3);
+      await fixture.write(1);
+      await cluster.start([3]);
+      await cluster.untilWhole();
+      assert.deepEqual([cluster.log(3).logStartOffset, cluster.log(3).localStartOffset], [0, 4]);
+      bucket.heal();
+      bucket.objects.set(key, object);
+      await admin.move([3, 1, 2]);
+      await fixture.assertWhole(3);
+    });
+
 for (const step of ['drops segments', 'continues after the bucket'] as const)
   scenario(`a replica loses nothing by a power cut at any write while it ${step}`, async (fixture) => {
     const { cluster } = fixture;

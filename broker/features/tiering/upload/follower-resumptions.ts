@@ -60,6 +60,12 @@ export class FollowerResumptions {
       : { kind: 'copy' };
   }
 
+  /** For a topic that no longer uploads. The follower still copies all records that the leader has on its disk. */
+  skipRemote(manager: LeaderObjectManager, id: BrokerId, { fetchOffset }: FetchRequestPartition): Resumption {
+    const { log } = manager.place.leader.stored;
+    return log.isRemote(fetchOffset) ? this.#resumeAt(manager, id, log.localStartOffset) : { kind: 'copy' };
+  }
+
   /**
    * True if an empty follower should wait for the pending uploads, so that it has less to copy. This also hurries them.
    */

@@ -140,6 +140,8 @@ export class PartitionFollower implements ReadablePartition {
   #isConverting = false;
   /** The last step has failed, and this was logged. */
   #hasFailed = false;
+  /** The leader could not read records. They may be in the bucket, also if the topic is no longer tiered. */
+  #hasMetStorageError = false;
   /** The log start offset of the leader is inside a batch. A log that is empty at the start of this batch must ask for that offset. */
   #firstBatch: { readonly baseOffset: Offset; readonly leaderStart: number } | undefined;
 
@@ -250,7 +252,8 @@ export class PartitionFollower implements ReadablePartition {
       replicaDirectoryId: zeroUuid,
       highWatermark: this.hasConsumers ? this.#replica.highWatermark : unknownHighWatermark,
     };
-    if (log.remote?.isTiered === true) request.unknownTags = bucketTags();
+    if (log.remote !== undefined && (log.remote.isTiered || this.#hasMetStorageError))
+      request.unknownTags = bucketTags();
     return request;
   }
 
@@ -415,6 +418,7 @@ export class PartitionFollower implements ReadablePartition {
     const isUseless = logStartOffset > log.logEndOffset || log.logStartOffset === log.logEndOffset;
     if (code === errorCode.OFFSET_OUT_OF_RANGE && logStartOffset >= 0 && isUseless)
       return this.#restart(response);
+    if (code === errorCode.KAFKA_STORAGE_ERROR) this.#hasMetStorageError = true;
     if (electionCodes.has(code)) return 'failed';
     return this.#fail(`the leader answered with error code ${code}`);
   }
