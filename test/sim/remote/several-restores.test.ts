@@ -149,3 +149,21 @@ for (const hasPoint of [true, false])
       assert.deepEqual(await exported(fixture), ['lost']);
     },
   );
+
+for (const start of [3, 4, 5])
+  scenario(
+    `a point is whole beside the objects of another history, after a later cluster has deleted below ${start}`,
+    async (fixture) => {
+      await branch(fixture, 0, true);
+      for (const [name, value] of Object.entries(tiered)) await fixture.admin.set('topic', name, value);
+      await fixture.untilRemote(1, 2, 3);
+      const point = await save(fixture, []);
+      await goTo(fixture, point);
+      await goTo(fixture, await save(fixture, ['d4']));
+      await save(fixture, ['e5'], start);
+      await save(fixture, ['e6']);
+      await goTo(fixture, point);
+      assert.deepEqual(await served(fixture), ['a0', 'a1', 'c2', 'c3', 'd4', 'e5', 'e6']);
+      assert.deepEqual(await exported(fixture), ['b1', 'b2']);
+    },
+  );

@@ -5,6 +5,7 @@
 // - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
 //   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 
+import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { affects, covers, type EpochRange, type Invalidation } from './invalidation.ts';
 import { type ValidOffsets, validOffsets } from './valid-offsets.ts';
@@ -28,6 +29,10 @@ export function runsOf(
   return runs;
 }
 
+/** An invalidation that reaches beyond the last epoch belongs to another history, such as a restore from an older point. */
+const knownTo = (history: readonly EpochStart[], invalidations: readonly Invalidation[]): Invalidation[] =>
+  invalidations.filter(({ endEpoch }) => endEpoch <= history.at(-1)!.epoch);
+
 /**
  * Returns the lowest log start offset at which no invalid object looks valid. A trailer lacks the leader epochs below
  * the log start offset at the time of its upload, and `validOffsets` accepts every earlier epoch there. But invalid
@@ -43,9 +48,7 @@ export function startAfterInvalid(
   const older = objects.filter(
     ({ leaderEpoch, baseOffset }) => leaderEpoch < first.epoch && baseOffset < first.startOffset,
   );
-  // An invalidation that reaches beyond the last epoch belongs to another history, such as a restore from an older
-  // point.
-  const known = invalidations.filter(({ endEpoch }) => endEpoch <= history.at(-1)!.epoch);
+  const known = knownTo(history, invalidations);
   const invalid = older.filter((object) => known.some((invalidation) => affects(invalidation, object)));
   return invalid.reduce((start, { endOffset }) => Math.max(start, Math.min(endOffset, first.startOffset)), 0);
 }
@@ -81,3 +84,40 @@ export const wasPassed = (
   invalidations: readonly Invalidation[],
 ): boolean =>
   offset <= knownStart || invalidations.some((note) => note.removed !== undefined && covers(note, object));
+
+/**
+ * Adds the leader epochs that a trailer has forgotten, back to `start`. They are those of the records that no invalidation marks.
+ * The result begins later if such records have a gap, or if two epochs claim an offset. `history` must not be empty.
+ */
+export function withForgottenEpochs(
+  objects: readonly EpochRange[],
+  history: readonly EpochStart[],
+  invalidations: readonly Invalidation[],
+  start: number,
+): EpochStart[] {
+  const known = knownTo(history, invalidations);
+  const unmarked = objects
+    .map((object) => ({
+      epoch: object.leaderEpoch as LeaderEpoch,
+      from: Math.max(start, object.baseOffset) as Offset,
+      end: known.reduce(
+        (end, one) => (affects(one, object) ? Math.min(end, one.offset) : end),
+        object.endOffset as number,
+      ),
+    }))
+    .filter(
+      ({ epoch, from, end }) => epoch <= history[0]!.epoch && from < Math.min(end, history[0]!.startOffset),
+    )
+    .sort((left, right) => right.end - left.end);
+  const epochs = [...history];
+  for (const [at, { epoch, from, end }] of unmarked.entries()) {
+    const first = epochs[0]!;
+    const isSame = epoch === first.epoch;
+    if (isSame ? end < first.startOffset : end !== first.startOffset || epoch > first.epoch) break;
+    let next = at + 1;
+    while (unmarked[next]?.epoch === epoch && unmarked[next]!.end > from) next++;
+    if ((unmarked[next]?.end ?? 0) > from) break;
+    if (from < first.startOffset) epochs.splice(0, isSame ? 1 : 0, { epoch, startOffset: from });
+  }
+  return epochs;
+}

@@ -13,7 +13,13 @@ import type { SavedPartition } from '../../../../../common/protocol/generated/re
 import { leaderEpochJump } from '../../../../core/metadata/feature-records/restore-state.ts';
 import { affects, type Invalidation, lastRecordEpoch } from '../../../bucket/rules/invalidation.ts';
 import type { RemoteObject } from '../../../bucket/rules/object-key.ts';
-import { gapEdges, runsOf, startAfterInvalid, wasPassed } from '../../../bucket/rules/object-runs.ts';
+import {
+  gapEdges,
+  runsOf,
+  startAfterInvalid,
+  wasPassed,
+  withForgottenEpochs,
+} from '../../../bucket/rules/object-runs.ts';
 import { type ValidOffsets, validOffsets } from '../../../bucket/rules/valid-offsets.ts';
 import { disprovedBy, endsWithin, ofOtherHistories } from './other-histories.ts';
 
@@ -81,26 +87,44 @@ export function isOfOtherHistory(
   );
 }
 
-/** Returns the log up to the end of `newest`, whose trailer has the `epochs`. Undefined if that makes the log no longer. */
+/**
+ * A trailer lacks the epochs below the log start at its upload, so an invalid object of such an epoch could look valid. The other
+ * objects then tell these epochs. If they cannot, the log starts after the invalid object.
+ */
+function withoutInvalid(
+  start: number,
+  epochs: readonly EpochStart[],
+  { objects, invalidations }: PartitionListing,
+): { readonly startOffset: number; readonly epochs: readonly EpochStart[] } {
+  const afterInvalid = startAfterInvalid(objects, epochs, invalidations);
+  if (afterInvalid <= start) return { startOffset: start, epochs };
+  const longer = withForgottenEpochs(objects, epochs, invalidations, start);
+  const { startOffset } = longer[0]!;
+  const reachesTrailer = (runsOf(objects, longer, startOffset)[0]?.end ?? 0) > epochs[0]!.startOffset;
+  return reachesTrailer && startOffset < afterInvalid
+    ? { startOffset, epochs: longer }
+    : { startOffset: afterInvalid, epochs };
+}
+
+/** Returns the log up to the end of `newest`, whose trailer has the epochs `inTrailer`. Undefined if that makes the log no longer. */
 export function extendedTo(
   saved: SavedPartition,
   newest: RemoteObject,
-  epochs: readonly EpochStart[],
+  inTrailer: readonly EpochStart[],
   { objects, invalidations }: PartitionListing,
 ): SavedPartition | undefined {
   // The trailer cannot confirm records after its own object. The caller has passed over their objects, for example as damaged.
   const usable = objects.filter(
     ({ endOffset, leaderEpoch }) => leaderEpoch < newest.leaderEpoch || endOffset <= newest.endOffset,
   );
-  // The trailer lacks the epochs that retention had removed at its upload. An invalid object of such an epoch could look valid,
-  // so the log starts after it. The restore of another history may have deleted its invalidation, so the epochs of the point count too.
+  // The restore of another history may have deleted the invalidation of an object, so the epochs of the point count too.
   const ofPoint = ofOtherHistories(saved, { ranges: objects, noted: [], isReturn: true });
   const disproved = disprovedBy(saved, objects, invalidations).filter((one) => endsWithin(one, saved));
   const holding = invalidations.filter((one) => !disproved.includes(one));
-  const startOffset = Math.max(
-    saved.startOffset,
-    startAfterInvalid(objects, epochs, [...holding, ...ofPoint]),
-  );
+  const { startOffset, epochs } = withoutInvalid(saved.startOffset, inTrailer, {
+    objects,
+    invalidations: [...holding, ...ofPoint],
+  });
   const end = runsOf(usable, epochs, startOffset).at(-1)?.end ?? 0;
   if (end <= saved.endOffset) return undefined;
   return { ...saved, startOffset, filesOffset: end, endOffset: end, epochs: [...epochs], files: [] };

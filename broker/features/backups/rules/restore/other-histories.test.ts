@@ -50,6 +50,39 @@ test('an object of another history is kept, and not served, if a trailer has for
   const saved = savedPartition({ endOffset: 250, epochs: [{ epoch: 3, startOffset: 0 }] });
   const objects = ranges as RemoteObject[];
   const longer = extendedTo(saved, objects[1]!, log.epochs as EpochStart[], { objects, invalidations: [] })!;
-  assert.equal(longer.startOffset, 200);
+  assert.deepEqual([longer.startOffset, longer.epochs], [0, saved.epochs]);
   assert.deepEqual(ofOtherHistories(longer, { ranges, noted: [], isReturn: true }), [needed]);
+});
+
+for (const [title, others, start] of [
+  ['continues through a forgotten epoch', [[1, 0, 150]], 0],
+  ['starts after a gap', [[1, 0, 140]], 150],
+  [
+    'starts after offsets that two epochs claim',
+    [
+      [1, 0, 150],
+      [0, 0, 120],
+    ],
+    150,
+  ],
+] as const)
+  test(`beside an invalid object, a log ${title}`, () => {
+    const objects = [[3, 150, 500], [2, 100, 200], ...others].map(
+      ([leaderEpoch, baseOffset, endOffset]) => ({ leaderEpoch, baseOffset, endOffset }) as RemoteObject,
+    );
+    const listing = { objects, invalidations: [needed] };
+    const longer = extendedTo(savedPartition({}), objects[0]!, log.epochs as EpochStart[], listing)!;
+    assert.deepEqual([longer.startOffset, longer.epochs[0]!.startOffset], [start, start]);
+  });
+
+test('a log does not start with the valid part of a kept object if a gap follows it', () => {
+  const objects = [
+    { leaderEpoch: 2, baseOffset: 100, endOffset: 350 },
+    { leaderEpoch: 3, baseOffset: 400, endOffset: 500 },
+  ] as RemoteObject[];
+  const listing = { objects, invalidations: [{ ...needed, offset: 300 }] };
+  assert.equal(
+    extendedTo(savedPartition({}), objects[1]!, log.epochs as EpochStart[], listing)!.startOffset,
+    300,
+  );
 });
