@@ -20,12 +20,6 @@ import { SimClock } from '../world/sim-clock.ts';
 import { inodeOf, simFileRanges } from '../world/sim-file-ranges.ts';
 import type { SimInode } from '../world/sim-inode.ts';
 import type { SimWorld } from '../world/sim-world.ts';
-import {
-  DelayedFetch,
-  type FetchDependencies,
-  type FetchResult,
-  type FetchTarget,
-} from '../../../broker/host/replication/read/delayed-fetch.ts';
 
 export const unsentMax = 4;
 
@@ -85,22 +79,6 @@ export class RangeFixture {
       minOneBatch: true,
       ...range,
     });
-  }
-
-  /** A consumer fetches the start of the log once for each of `limits`, as if these were partitions. */
-  async fetch(limits: readonly number[], responseBytesMax: number): Promise<FetchResult[]> {
-    const { log, readPath } = this;
-    const partition = {
-      stored: { log },
-      highWatermark: log.logEndOffset,
-      fetches: { withheldFrom: Infinity },
-    };
-    const position = { fetchOffset: 0, currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
-    return new DelayedFetch(
-      limits.map((maxBytes) => ({ partition, maxBytes, ...position }) as FetchTarget),
-      { minBytes: 1, maxBytes: responseBytesMax, maxWaitMs: 0, reader: 'uncommitted', takesFileRanges: true },
-      { readPath } as FetchDependencies,
-    ).run();
   }
 
   async pathOf(range: Partial<ReadRange> = {}): Promise<SendPath> {

@@ -1,7 +1,11 @@
 // Stories of ranges of files, and of the trust in their verification.
 
 import assert from 'node:assert/strict';
-import { releaseAll } from '../../../broker/host/replication/read/delayed-fetch.ts';
+import {
+  DelayedFetch,
+  type FetchDependencies,
+  type FetchTarget,
+} from '../../../broker/host/replication/read/delayed-fetch.ts';
 import { storageLimits } from '../../../broker/limits.ts';
 import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
 import { nextOffsetOf, offsetAfter, recordCountOf } from '../../../broker/log/read/log-reader.ts';
@@ -225,26 +229,20 @@ export const stories: Readonly<Record<string, (world: SimWorld) => Promise<void>
   },
   async 'a fetch gets no later records if retention removes its segment during the verification'(world) {
     const fixture = await RangeFixture.filled(world);
-    const { log } = fixture;
+    const { log, readPath } = fixture;
     log.active.ranges.endTrust();
     log.roll();
     fixture.append(batchOfBytes(100));
-    const fetching = fixture.fetch([1 << 20], 1 << 20);
+    const partition = { stored: { log }, highWatermark: 11, fetches: { withheldFrom: Infinity } };
+    const position = { fetchOffset: 0, maxBytes: 1 << 20, currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
+    const fetching = new DelayedFetch(
+      [{ partition, ...position } as FetchTarget],
+      { minBytes: 1, maxBytes: 1 << 20, maxWaitMs: 0, reader: 'uncommitted', takesFileRanges: true },
+      { readPath } as FetchDependencies,
+    ).run();
     log.dropSegments(1);
     const [result] = await fetching;
     assert.deepEqual([result!.fault, result!.logStartOffset, result!.read.bytes], [undefined, 10, 0]);
-  },
-  async 'a fetch leaves only a small rest of its limit unused behind a range'(world) {
-    const fixture = await RangeFixture.filled(world);
-    const batchBytes = fixture.log.size / 10;
-    const limits = Array.from({ length: 5 }, () => 10 * batchBytes);
-    const batchesWithin = async (batchesMax: number): Promise<number[]> => {
-      const results = await fixture.fetch(limits, batchesMax * batchBytes);
-      releaseAll(results);
-      return results.map(({ read }) => read.bytes / batchBytes);
-    };
-    assert.deepEqual(await batchesWithin(41), [10, 10, 10, 10, 0]);
-    assert.deepEqual(await batchesWithin(42), [10, 10, 10, 10, 2]);
   },
   async 'a lowered base offset is found at the start of a read'(world) {
     for (const cleanupPolicy of [['delete'], ['compact']] as const) {

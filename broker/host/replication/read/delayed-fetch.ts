@@ -112,8 +112,6 @@ export interface FetchDependencies {
 
 /** Time after which a waiting follower learns a new high watermark or log start offset. */
 const newsDelayMs = 5;
-/** A response may leave this share of its limit unused behind a range of a file. */
-const smallRestShare = 1 / 32;
 
 const levelOf = ({ partition }: FetchTarget): number => partition.stored.log.config.caudalPerformance ?? 0;
 
@@ -396,10 +394,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     return cold ? Promise.all(results.map((one) => Promise.resolve(one))) : (results as FetchResult[]);
   }
 
-  /** True if the read took so much of the space that was `left` that the rest is not worth a look at other partitions. */
+  /** True if the read took most of the space that was `left`, and more records follow. The rest is not worth a look at other partitions. */
   #hasFilled(target: FetchTarget, read: ReadResult, left: number): boolean {
-    // A small rest would be copied from its file, which costs more than a whole range, and delays the response.
-    if (read.inFile !== undefined && left - read.bytes < smallRestShare * this.#options.maxBytes) return true;
     return left <= target.maxBytes && 2 * read.bytes > left && offsetAfter(read) < this.#limit(target);
   }
 
