@@ -51,3 +51,26 @@ for (const isMissing of [false, true])
       assert.deepEqual(await keptOn(cluster, 3), isMissing ? ['missing-object: value-0,value-1'] : []);
     },
   );
+
+for (const uploads of [true, false])
+  scenario(
+    `a follower of a topic that ${uploads ? 'still' : 'no longer'} uploads keeps its records if all objects are lost`,
+    async (fixture) => {
+      const { cluster, admin, bucket } = fixture;
+      await cluster.create(orders, [2, 3], configs);
+      await fixture.write(2);
+      await cluster.stop(3);
+      await fixture.writeObjects(2, 2);
+      await admin.set('topic', 'local.retention.ms', -2);
+      if (!uploads) await admin.set('topic', 'remote.log.copy.disable', 'true');
+      for (const key of fixture.keys) bucket.objects.delete(key);
+      await cluster.stop(2);
+      await cluster.start([2]);
+      await cluster.until(() =>
+        cluster.warnings.some((line) => line.includes('records are missing in the bucket')),
+      );
+      await cluster.start([3]);
+      await cluster.untilWhole();
+      assert.deepEqual(await keptOn(cluster, 3), ['missing-object: value-0,value-1']);
+    },
+  );

@@ -7,7 +7,7 @@
 import type { BrokerId, Offset } from '../../../../common/base/brand.ts';
 import type { FetchRequestPartition } from '../../../../common/protocol/generated/fetch.ts';
 import { producersBefore } from '../../../core/partition/earlier-producers.ts';
-import { resumptionTags } from '../../../core/partition/fetch-tags.ts';
+import { resumptionTags, uploadedTags } from '../../../core/partition/fetch-tags.ts';
 import { bucketLimits } from '../../../limits.ts';
 import { encodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
@@ -50,20 +50,27 @@ export class FollowerResumptions {
     const isEmpty = fetchOffset === position.logStartOffset;
     if (!isEmpty) this.#waits.get(manager)?.delete(id);
     else if (this.#mustWait(manager, id)) return { kind: 'ask-again' };
-    const { from, end } = manager.ownUploaded ?? { from: 0, end: log.localStartOffset };
+    const { from, end } = manager.ownUploaded ?? {
+      from: manager.gaps.at(-1)?.end ?? 0,
+      end: log.localStartOffset,
+    };
     if (fetchOffset >= end) return { kind: 'copy' };
     // If the objects have a gap, the follower may have the last copy of those records. It then keeps its log if it can.
     const mayLose = from > log.logStartOffset;
     const isFarBehind = !mayLose && bytesBetween(log, fetchOffset, end) > bucketLimits.objectBytesMax;
     return isEmpty || isFarBehind || log.isRemote(fetchOffset)
-      ? this.#resumeAt(manager, id, end as Offset)
+      ? this.#resumeAt(manager, id, end as Offset, from)
       : { kind: 'copy' };
   }
 
-  /** For a topic that no longer uploads. The follower still copies all records that the leader has on its disk. */
+  /**
+   * For a topic that no longer uploads, and whose objects cannot be read. The follower still copies all records that the leader has
+   * on its disk. It keeps its own, which may be the last copy.
+   */
   skipRemote(manager: LeaderObjectManager, id: BrokerId, { fetchOffset }: FetchRequestPartition): Resumption {
     const { log } = manager.place.leader.stored;
-    return log.isRemote(fetchOffset) ? this.#resumeAt(manager, id, log.localStartOffset) : { kind: 'copy' };
+    const start = log.localStartOffset;
+    return log.isRemote(fetchOffset) ? this.#resumeAt(manager, id, start, start) : { kind: 'copy' };
   }
 
   /**
@@ -80,7 +87,8 @@ export class FollowerResumptions {
     return now < wait.until && (manager.uploaded?.end ?? 0) < wait.end;
   }
 
-  #resumeAt(manager: LeaderObjectManager, id: BrokerId, offset: Offset): Resumption {
+  /** The follower keeps its records below `uploadedFrom`, because objects may not have them. */
+  #resumeAt(manager: LeaderObjectManager, id: BrokerId, offset: Offset, uploadedFrom: number): Resumption {
     if (this.#turnBytes > turnBytesMax) return { kind: 'ask-again' };
     const { timers, crc32c } = this.#ports;
     const { epochs, producers } = manager.place.leader.stored.log;
@@ -93,7 +101,6 @@ export class FollowerResumptions {
       epochs: epochs.starts.filter(({ startOffset }) => startOffset < offset),
       snapshot,
     });
-    // The follower keeps its records that no object has.
-    return { kind: 'resume', tags: [...(manager.place.leader.uploadedTags ?? []), ...tags] };
+    return { kind: 'resume', tags: [...uploadedTags({ from: uploadedFrom, end: offset }), ...tags] };
   }
 }
