@@ -46,6 +46,11 @@ function textOf(result: RestoreResult): string {
       'These offsets are no longer in the bucket:',
       result.missingRecords.map(({ partition, from, end }) => `${partition}: ${from} to ${end - 1}`),
     ),
+    ...(result.missingRecords.length > 0 && cloneOf === null
+      ? [
+          'The point may still have some of them. Once the cluster runs, try `caudal restore topic NAME --point NUMBER --as OTHER --allow-missing`.',
+        ]
+      : []),
     `Start broker ${nodeId} on ${dataDir}, ${cloneOf === null ? 'with the settings of this bucket' : 'with its own bucket if it has one, and never with that of the source'}.`,
     ...(others.length === 0
       ? []
