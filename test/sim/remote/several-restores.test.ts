@@ -167,3 +167,80 @@ for (const start of [3, 4, 5])
       assert.deepEqual(await exported(fixture), ['b1', 'b2']);
     },
   );
+
+/** Makes the topic tiered. The objects of deleted records stay for the whole story. */
+async function tier({ admin }: TieredFixture): Promise<void> {
+  await admin.set('topic', 'file.delete.delay.ms', 3_600_000);
+  await admin.set('topic', 'remote.storage.enable', 'true');
+}
+
+/** The point `plain` has `a0`, and `later` also has the `values`, in objects. A cluster from `plain` runs, and has uploaded `b1`. */
+async function branchTiered(
+  fixture: TieredFixture,
+  values: readonly string[],
+): Promise<{ plain: number; later: number }> {
+  await fixture.cluster.create(orders, 1);
+  const plain = await save(fixture, ['a0']);
+  await tier(fixture);
+  const later = await save(fixture, values);
+  await goTo(fixture, plain);
+  await tier(fixture);
+  await save(fixture, ['b1']);
+  return { plain, later };
+}
+
+scenario('the second restore of a point does not continue with another history', async (fixture) => {
+  const { later } = await branchTiered(fixture, ['a1']);
+  await save(fixture, ['b2'], 2);
+  await goTo(fixture, later);
+  await goTo(fixture, later);
+  assert.deepEqual(await served(fixture), ['a0', 'a1']);
+  assert.deepEqual(await exported(fixture), ['b1', 'b2']);
+});
+
+scenario('a restore keeps the later objects whose history it cannot tell', async (fixture) => {
+  const { later } = await branchTiered(fixture, ['a1']);
+  const b = await save(fixture, ['b2']);
+  await goTo(fixture, later);
+  await save(fixture, ['c2', 'c3']);
+  await save(fixture, ['c4'], 4);
+  await goTo(fixture, b);
+  await goTo(fixture, later);
+  assert.deepEqual(await served(fixture), ['a0', 'a1', 'c2', 'c3']);
+  assert.deepEqual(await exported(fixture), ['b1', 'b2', 'c4']);
+});
+
+scenario('a restore serves no unmarked object that contradicts the newest objects', async (fixture) => {
+  const { plain, later } = await branchTiered(fixture, []);
+  const b = await save(fixture, []);
+  await goTo(fixture, plain);
+  await tier(fixture);
+  await save(fixture, ['c1', 'c2']);
+  await save(fixture, ['c3'], 3);
+  await goTo(fixture, b);
+  await goTo(fixture, later);
+  assert.deepEqual(await served(fixture), ['a0', 'c1', 'c2', 'c3']);
+  assert.deepEqual(await exported(fixture), ['b1']);
+});
+
+scenario(
+  'the restore of a topic has the point files that a restored cluster starts after',
+  async (fixture) => {
+    const { cluster, admin } = fixture;
+    await cluster.create(orders, 1, tiered);
+    await fixture.writeObjects(1, 1, 2, 3);
+    await admin.set('topic', 'local.retention.ms', -2);
+    await admin.set('topic', 'remote.log.copy.disable', 'true');
+    const point = await save(fixture, ['a2']);
+    await fixture.deleteBefore(3);
+    await admin.set('topic', 'remote.log.copy.disable', 'false');
+    await save(fixture, ['a3']);
+    await cluster.until(() => fixture.keys.length === 1);
+    await goTo(fixture, point);
+    assert.deepEqual(await served(fixture), ['a3']);
+    for (let count = 0; count < 3; count++) await save(fixture, []);
+    await restoreTopic(clientOf(fixture).cluster, { topic: orders, as: 'copy', point, allowsMissing: true });
+    await cluster.untilWhole();
+    assert.deepEqual(await served(fixture, 'copy'), ['a2']);
+  },
+);

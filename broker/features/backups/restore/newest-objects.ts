@@ -26,13 +26,11 @@ async function extended(
   saved: SavedPartition,
   listing: PartitionListing,
 ): Promise<SavedPartition> {
-  const { invalidations } = listing;
   for (const object of newerObjects(saved, listing)) {
     const trailer = await store.download(object.key, [object.dataBytes, object.trailerBytes], (bytes) =>
       decodeTrailer(bytes, object, run.ports.crc32c),
     );
-    if (trailer !== undefined && isOfOtherHistory(saved, object, { epochs: trailer.epochs, invalidations }))
-      continue;
+    if (trailer !== undefined && isOfOtherHistory(saved, object, trailer.epochs, listing)) continue;
     // If the server ignores checksums, the leader may have stopped before it had verified its last upload.
     if (trailer === undefined || !(await store.isIntact(object))) {
       run.ports.logger.error('an object after the restore point is damaged', { key: object.key });

@@ -7,7 +7,14 @@
 
 import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import { affects, covers, type EpochRange, type Invalidation } from './invalidation.ts';
+import {
+  affects,
+  covers,
+  type EpochRange,
+  type Invalidation,
+  lowestInvalidations,
+  overlapInvalidation,
+} from './invalidation.ts';
 import { type ValidOffsets, validOffsets } from './valid-offsets.ts';
 
 /**
@@ -51,6 +58,36 @@ export function startAfterInvalid(
   const known = knownTo(history, invalidations);
   const invalid = older.filter((object) => known.some((invalidation) => affects(invalidation, object)));
   return invalid.reduce((start, { endOffset }) => Math.max(start, Math.min(endOffset, first.startOffset)), 0);
+}
+
+/** The objects of the first epoch of a trailer may show that it began earlier. Returns the invalidations of older epochs from there on. */
+export function overlapsOfFirstEpoch(
+  objects: readonly EpochRange[],
+  [first]: readonly EpochStart[],
+): Invalidation[] {
+  if (first === undefined) return [];
+  const startOffset = objects
+    .filter(({ leaderEpoch }) => leaderEpoch === first.epoch)
+    .reduce((lowest, { baseOffset }) => Math.min(lowest, baseOffset), first.startOffset as number);
+  const epochs = [{ epoch: first.epoch, startOffset }];
+  return lowestInvalidations(objects.flatMap((object) => overlapInvalidation(object, { epochs }) ?? []));
+}
+
+/** Returns the offset after the last one at which objects of two epochs look valid, or 0. One of them has another history. */
+export function startAfterDisputed(objects: readonly EpochRange[], history: readonly EpochStart[]): number {
+  if (history.length === 0) return 0;
+  const parts = objects.flatMap((object) => {
+    const valid = validOffsets(object, history, 0);
+    return valid === undefined ? [] : { ...valid, epoch: object.leaderEpoch };
+  });
+  let start = 0;
+  let furthest = { end: 0, epoch: -1 };
+  for (const part of parts.sort((left, right) => left.from - right.from)) {
+    if (part.from < furthest.end && part.epoch !== furthest.epoch)
+      start = Math.max(start, Math.min(part.end, furthest.end));
+    if (part.end > furthest.end) furthest = part;
+  }
+  return start;
 }
 
 /** The last object before a gap, and the first offset of that gap. */

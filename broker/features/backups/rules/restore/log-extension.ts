@@ -11,10 +11,17 @@
 import type { EpochStart } from '../../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import { leaderEpochJump } from '../../../../core/metadata/feature-records/restore-state.ts';
-import { affects, type Invalidation, lastRecordEpoch } from '../../../bucket/rules/invalidation.ts';
+import {
+  affects,
+  type Invalidation,
+  lastRecordEpoch,
+  lowestInvalidations,
+} from '../../../bucket/rules/invalidation.ts';
 import type { RemoteObject } from '../../../bucket/rules/object-key.ts';
 import {
   gapEdges,
+  overlapsOfFirstEpoch,
+  startAfterDisputed,
   runsOf,
   startAfterInvalid,
   wasPassed,
@@ -64,17 +71,36 @@ export function newerObjects(
 const generationOfEpoch = (epoch: number): number => Math.floor(epoch / leaderEpochJump);
 
 /**
+ * Returns invalidations for the later restored clusters that have uploaded their own records at offsets of `saved`. The bucket may lack
+ * them, because each restore deletes the invalidations of the records that it brings back.
+ */
+function ofRivalClusters(saved: SavedPartition, objects: readonly RemoteObject[]): Invalidation[] {
+  if (lastRecordEpoch(saved) < 0) return [];
+  const generation = generationOfEpoch(saved.epochs.at(-1)!.epoch);
+  const rivals = objects.filter(
+    ({ leaderEpoch, baseOffset }) =>
+      generationOfEpoch(leaderEpoch) > generation && baseOffset < saved.endOffset,
+  );
+  return lowestInvalidations(
+    rivals.map(({ leaderEpoch }) => ({
+      firstEpoch: leaderEpoch,
+      // At least half a jump separates the epochs of two clusters.
+      endEpoch: leaderEpoch + leaderEpochJump / 2,
+      offset: 0,
+    })),
+  );
+}
+
+/**
  * True if the object belongs to a cluster that was restored from another point, and that cluster has other records at
- * offsets of `saved`. The trailer may lack the leader epochs of those offsets. The invalidations of that restore then
- * decide.
+ * offsets of `saved`. The trailer may lack the leader epochs of those offsets. The objects of that cluster and the
+ * invalidations of its restore then decide.
  */
 export function isOfOtherHistory(
   saved: SavedPartition,
   object: RemoteObject,
-  {
-    epochs,
-    invalidations,
-  }: { readonly epochs: readonly EpochStart[]; readonly invalidations: readonly Invalidation[] },
+  epochs: readonly EpochStart[],
+  { objects, invalidations }: PartitionListing,
 ): boolean {
   const leaderEpoch = lastRecordEpoch(saved);
   if (leaderEpoch < 0 || generationOfEpoch(object.leaderEpoch) === generationOfEpoch(leaderEpoch))
@@ -82,6 +108,9 @@ export function isOfOtherHistory(
   const last = { leaderEpoch, baseOffset: saved.endOffset - 1, endOffset: saved.endOffset };
   const epochThere = epochs.findLast(({ startOffset }) => startOffset < saved.endOffset)?.epoch;
   if (epochThere !== undefined) return epochThere !== leaderEpoch;
+  const isInTrailer = ({ firstEpoch, endEpoch }: Invalidation): boolean =>
+    epochs.some(({ epoch }) => firstEpoch <= epoch && epoch < endEpoch);
+  if (ofRivalClusters(saved, objects).some(isInTrailer)) return true;
   return invalidations.some(
     (invalidation) => invalidation.endEpoch <= object.leaderEpoch && affects(invalidation, last),
   );
@@ -96,7 +125,10 @@ function withoutInvalid(
   epochs: readonly EpochStart[],
   { objects, invalidations }: PartitionListing,
 ): { readonly startOffset: number; readonly epochs: readonly EpochStart[] } {
-  const afterInvalid = startAfterInvalid(objects, epochs, invalidations);
+  const afterInvalid = Math.max(
+    startAfterInvalid(objects, epochs, invalidations),
+    startAfterDisputed(objects, epochs),
+  );
   if (afterInvalid <= start) return { startOffset: start, epochs };
   const longer = withForgottenEpochs(objects, epochs, invalidations, start);
   const { startOffset } = longer[0]!;
@@ -117,13 +149,18 @@ export function extendedTo(
   const usable = objects.filter(
     ({ endOffset, leaderEpoch }) => leaderEpoch < newest.leaderEpoch || endOffset <= newest.endOffset,
   );
-  // The restore of another history may have deleted the invalidation of an object, so the epochs of the point count too.
+  // The restore of another history may have deleted the invalidation of an object, so the point and the other objects count too.
   const ofPoint = ofOtherHistories(saved, { ranges: objects, noted: [], isReturn: true });
   const disproved = disprovedBy(saved, objects, invalidations).filter((one) => endsWithin(one, saved));
   const holding = invalidations.filter((one) => !disproved.includes(one));
   const { startOffset, epochs } = withoutInvalid(saved.startOffset, inTrailer, {
     objects,
-    invalidations: [...holding, ...ofPoint],
+    invalidations: [
+      ...holding,
+      ...ofPoint,
+      ...ofRivalClusters(saved, objects),
+      ...overlapsOfFirstEpoch(objects, inTrailer),
+    ],
   });
   const end = runsOf(usable, epochs, startOffset).at(-1)?.end ?? 0;
   if (end <= saved.endOffset) return undefined;

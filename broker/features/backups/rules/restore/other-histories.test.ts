@@ -86,3 +86,26 @@ test('a log does not start with the valid part of a kept object if a gap follows
     300,
   );
 });
+
+test('a log starts after offsets that two unmarked forgotten epochs claim', () => {
+  const objects = [
+    { leaderEpoch: 1, baseOffset: 0, endOffset: 200 },
+    { leaderEpoch: 2, baseOffset: 100, endOffset: 200 },
+    { leaderEpoch: 3, baseOffset: 200, endOffset: 500 },
+  ] as RemoteObject[];
+  const listing = { objects, invalidations: [] };
+  assert.equal(
+    extendedTo(savedPartition({}), objects[2]!, log.epochs as EpochStart[], listing)!.startOffset,
+    200,
+  );
+});
+
+test('a cluster that contradicts the point does not fill a gap after it', () => {
+  const saved = savedPartition({ endOffset: 200, epochs: [{ epoch: 0, startOffset: 0 }] });
+  const objects = [
+    { leaderEpoch: 100_001, baseOffset: 100, endOffset: 300 },
+    { leaderEpoch: 200_001, baseOffset: 300, endOffset: 500 },
+  ] as RemoteObject[];
+  const epochs = [{ epoch: 200_001, startOffset: 300 }] as EpochStart[];
+  assert.equal(extendedTo(saved, objects[1]!, epochs, { objects, invalidations: [] })!.startOffset, 300);
+});
