@@ -135,7 +135,7 @@ export class TieredStorage implements Tiering {
       pool,
       listings: new ConcurrencyLimit(listingsMax),
       mayWrite,
-      checkOwner: () => ownership.refresh(),
+      checkOwner: (mustList) => (mustList ? ownership.listAgain() : ownership.refresh()),
       isDiskFilling: () => this.#local.isDiskFilling,
       awaitsInvalidations: (log) => this.recoveries.awaitsInvalidations(log),
     };

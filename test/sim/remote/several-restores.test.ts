@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { restoreTopic } from '../../../client/admin/topic-restore.ts';
+import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { eraseAndElect } from './election-fixture.ts';
 import { exported } from './invalid-fixture.ts';
@@ -242,5 +243,25 @@ scenario(
     await restoreTopic(clientOf(fixture).cluster, { topic: orders, as: 'copy', point, allowsMissing: true });
     await cluster.untilWhole();
     assert.deepEqual(await served(fixture, 'copy'), ['a2']);
+  },
+);
+
+scenario(
+  'a leader that has just lost the bucket does not invalidate the records of its owner',
+  async (fixture) => {
+    const { later } = await branchTiered(fixture, ['a1']);
+    await takeOver(fixture, [`${restoring}@${later}`]);
+    // The other leader can list its invalidations only after the first cluster has changed them.
+    let isChanged = false;
+    fixture.bucket.onRequest = (operation, key) => {
+      if (!key.includes('/invalidations/')) return;
+      isChanged ||= operation === 'delete';
+      if (!isChanged && key.endsWith('/0/')) throw new ObjectStoreError('throttled', 'wait');
+    };
+    await fixture.sleep(2_000);
+    await takeRestorePoint(clientOf(fixture).cluster, true);
+    await fixture.sleep(35_000);
+    assert.deepEqual(await served(fixture), ['a0', 'b1']);
+    assert.deepEqual(await exported(fixture), ['a1']);
   },
 );

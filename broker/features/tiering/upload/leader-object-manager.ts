@@ -62,8 +62,8 @@ export interface ObjectManagerContext extends ObjectMatchContext {
   readonly listings: ConcurrencyLimit;
   /** False stops all uploads and deletions. */
   readonly mayWrite: () => boolean;
-  /** Makes the result of `mayWrite` recent. Rejects with ObjectStoreError. */
-  readonly checkOwner: () => Promise<void>;
+  /** Makes the result of `mayWrite` recent. With `mustList`, no earlier listing counts. Rejects with ObjectStoreError. */
+  readonly checkOwner: (mustList: boolean) => Promise<void>;
   readonly isDiskFilling: () => boolean;
   /** Makes a stop of the broker wait for `work`. */
   readonly track: (work: Promise<void>) => void;
@@ -395,7 +395,8 @@ export class LeaderObjectManager {
     const wasGuest = !this.#context.mayWrite();
     const survey = await surveyObjects(this.#context.calls, order);
     // Objects of a copy of this cluster may have the leader epochs of this log. No replica may drop a segment for them.
-    await this.#context.checkOwner();
+    // Invalidations that look wrong may be those of a new owner, which writes its point before them.
+    await this.#context.checkOwner(kept.hasWrongInvalidations);
     if (this.#hasEnded) return;
     // A foreign object is newer than this log: another leader has taken over, or the disks are older than the bucket.
     if (survey.foreign !== undefined) {
