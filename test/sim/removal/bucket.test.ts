@@ -74,3 +74,24 @@ for (const uploads of [true, false])
       assert.deepEqual(await keptOn(cluster, 3), ['missing-object: value-0,value-1']);
     },
   );
+
+for (const hasListed of [true, false])
+  scenario(
+    `in an outage, a follower keeps ${hasListed ? 'nothing if its leader has' : 'its records if its leader has not'} listed the objects`,
+    async (fixture) => {
+      const { cluster, bucket } = fixture;
+      await cluster.create(orders, [2, 3], configs);
+      await fixture.write(2);
+      await cluster.stop(3);
+      await fixture.writeObjects(2, 2);
+      bucket.refusal = 'throttled';
+      if (!hasListed) {
+        bucket.objects.delete(fixture.keys[0]!);
+        await cluster.stop(2);
+        await cluster.start([2]);
+      }
+      await cluster.start([3]);
+      await cluster.untilWhole();
+      assert.deepEqual(await keptOn(cluster, 3), hasListed ? [] : ['missing-object: value-0,value-1']);
+    },
+  );

@@ -50,10 +50,8 @@ export class FollowerResumptions {
     const isEmpty = fetchOffset === position.logStartOffset;
     if (!isEmpty) this.#waits.get(manager)?.delete(id);
     else if (this.#mustWait(manager, id)) return { kind: 'ask-again' };
-    const { from, end } = manager.ownUploaded ?? {
-      from: manager.gaps.at(-1)?.end ?? 0,
-      end: log.localStartOffset,
-    };
+    // Without a listing of its own objects, the leader cannot confirm that the bucket has any record.
+    const { from, end } = manager.ownUploaded ?? { from: log.localStartOffset, end: log.localStartOffset };
     if (fetchOffset >= end) return { kind: 'copy' };
     // If the objects have a gap, the follower may have the last copy of those records. It then keeps its log if it can.
     const mayLose = from > log.logStartOffset;
