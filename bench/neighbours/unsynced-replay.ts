@@ -23,7 +23,7 @@ export const unsyncedReplay: Experiment = {
       metric: 'p99, compared with no load in the same run',
       target: { ratio: 'at most', value: Infinity, absoluteAtMost: 2 },
       limit:
-        'The readers and the sending thread fill both cores, and a response with ranges is outside of the budget for long work. That is the likely cause, which no profile has confirmed. A lower priority for the threads slowed the readers, and showed no gain in this figure.',
+        'The sending thread, the event loop and the readers fill both cores. In a trace of the scheduler, the event loop waits for a core for 15 % of the time, and longest behind the threads of V8. Each response also takes about half a millisecond of that loop. [Three changes](#compare-two-builds) showed no clear gain.',
     },
     { key: 'unsyncedReplayQuiet', row, unit: 'ms', metric: 'p99 without the load' },
     { key: 'unsyncedReplayRate', row, unit: 'MB/s', metric: 'rate of the load' },

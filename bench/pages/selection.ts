@@ -224,7 +224,7 @@ export const kafkaLeads: readonly KafkaLead[] = [
     key: 'unsyncedReplayP99',
     text: 'The slowest writes beside readers of old records, when neither syncs to disk',
     reason:
-      'One event loop serves readers and producers, and shares two cores with the threads that send. The cause is not profiled.',
+      'One event loop serves readers and producers, and shares two cores with the readers and the thread that sends.',
   },
   {
     key: 'besideCompactionP99',

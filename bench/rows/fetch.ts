@@ -73,7 +73,7 @@ export function fetchExperiment(options: FetchExperiment): Experiment {
 }
 
 const verifiedReads =
-  'Both products use sendfile. For each range, Caudal also reads a few headers, asks the kernel if the pages are still in memory, and passes the range to its one sending thread. The shares of these steps are not profiled.';
+  'Both products use sendfile, which takes 58 % of the time of Caudal in a profile with one reader. The event loop takes a quarter: it reads a few headers of each range, asks the kernel if the pages are still in memory, and copies the small rest of a response. One thread sends for all readers. [Two changes](#compare-two-builds) showed no gain.';
 
 export const fetch: readonly Experiment[] = [
   fetchExperiment({
