@@ -18,13 +18,19 @@ import { type CheckpointEntry, writeOffsetCheckpoint } from './files/offset-chec
 import { processInParallel } from '../../common/flow/parallel-work.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { partitionMetadataName } from './files/partition-metadata.ts';
-import { encodeProducerSnapshot } from './files/producer-snapshot.ts';
 import {
   type RecoveryPoint,
   recoveryCheckpointName,
   writeRecoveryCheckpoint,
 } from './files/recovery-checkpoint.ts';
-import { fileNames, removeSnapshots, snapshotOffsets, snapshotPath } from './files/snapshot-files.ts';
+import {
+  fileNames,
+  hasSnapshot,
+  removeSnapshots,
+  snapshotOffsets,
+  snapshotPath,
+  writeSnapshot,
+} from './files/snapshot-files.ts';
 import type { StoredPartition } from './stored-partition.ts';
 import { WalOverflowError } from './wal/write-ahead-log.ts';
 
@@ -298,11 +304,10 @@ export class Checkpointer {
   /** Writes a snapshot of the producer state at `offset`. Returns -1 when there are no producers. */
   #snapshotProducers(stored: StoredPartition, offset: Offset): number {
     const { log } = stored;
-    const { disk, crc32c } = this.#store.context;
     if (log.producers.size === 0) return -1;
-    if (stored.snapshotOffset === offset) return offset;
-    const bytes = encodeProducerSnapshot(log.producers.entries(), crc32c);
-    writeCheckedFile(disk, snapshotPath(log.directory, offset), bytes);
+    // After a start, the file that the last checkpoint names may be torn, or removed by a truncation.
+    if (stored.snapshotOffset === offset && hasSnapshot(log.context, offset)) return offset;
+    writeSnapshot(log.context, offset, log.producers);
     // A start removes the snapshots above the last complete checkpoint, and then needs the newest other one.
     const names = fileNames(log.context);
     const covered = Math.max(...snapshotOffsets(names).filter((at) => at <= stored.coveredSnapshot));

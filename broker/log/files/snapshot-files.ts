@@ -1,8 +1,8 @@
 // The producer snapshots in the folder of a partition: `<offset>.snapshot` has the state before that offset.
 
-import type { ProducerEntry } from '../../core/partition/producer-state.ts';
-import { readFileIfAny } from './atomic-file.ts';
-import { decodeProducerSnapshot } from './producer-snapshot.ts';
+import type { ProducerEntry, ProducerState } from '../../core/partition/producer-state.ts';
+import { readFileIfAny, writeCheckedFile } from './atomic-file.ts';
+import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
 import { segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
 
 export const snapshotPath = (directory: string, offset: number): string =>
@@ -31,6 +31,23 @@ export function newestSnapshot(
   }
   return undefined;
 }
+
+/** Does not sync the file. Throws DiskError. */
+export function writeSnapshot(
+  { disk, directory, crc32c }: SegmentContext,
+  offset: number,
+  producers: ProducerState,
+): void {
+  writeCheckedFile(
+    disk,
+    snapshotPath(directory, offset),
+    encodeProducerSnapshot(producers.entries(), crc32c),
+  );
+}
+
+/** True if the snapshot at `offset` exists and is valid. Throws DiskError. */
+export const hasSnapshot = (context: SegmentContext, offset: number): boolean =>
+  newestSnapshot(context, fileNames(context), { first: offset, limit: offset }) !== undefined;
 
 /** Removes the snapshots in `names` that `isObsolete`. Returns true if there were any. Throws DiskError. */
 export function removeSnapshots(

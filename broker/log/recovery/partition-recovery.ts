@@ -22,6 +22,7 @@ import { readTextIfAny } from '../files/atomic-file.ts';
 import { scanBatches, type ScanEnd, type ScannedBatch } from '../segment/batch-scan.ts';
 import { CorruptLogError, DamagedLogError } from '../corrupt-log.ts';
 import { decodeLeaderEpochs, leaderEpochCheckpointName } from '../files/leader-epoch-checkpoint.ts';
+import { DiskError } from '../../../common/port/disk.ts';
 import type { PartitionLogState } from '../partition-log.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import { durableEnd, knownEnds, type OpenPartitionOptions, syncedEnd } from './partition-options.ts';
@@ -30,7 +31,7 @@ import { ScannedTail } from './scanned-tail.ts';
 import { Segment, segmentBaseOffset } from '../segment/segment.ts';
 import { isLeftOver } from '../segment/segment-swap.ts';
 import { dropTruncated, finishDeletions, listNames, segmentsIn } from './segment-list.ts';
-import { fileNames, newestSnapshot, removeSnapshots } from '../files/snapshot-files.ts';
+import { fileNames, newestSnapshot, removeSnapshots, writeSnapshot } from '../files/snapshot-files.ts';
 import { recoverLocalStart } from '../files/local-start-file.ts';
 import {
   type DeletedProducers,
@@ -99,6 +100,18 @@ function applyBatch(recovery: Recovery, segment: Segment, { bytes, start }: Scan
   if (baseOffset < recovery.producersFrom) return;
   const aborted = applyToProducers(recovery.producers, bytes, start);
   if (aborted !== undefined && baseOffset >= durableEnd(recovery.options)) segment.transactions.add(aborted);
+  repairSnapshot(recovery, batchLastOffset(bytes, start) + 1);
+}
+
+/** Writes the snapshot of the checkpoint again if the scan has just rebuilt it. Its segments may be removed before the next checkpoint. */
+function repairSnapshot({ options: { context, point }, producers }: Recovery, offset: number): void {
+  if (offset !== point?.snapshot || offset !== point.offset) return;
+  try {
+    writeSnapshot(context, offset, producers);
+  } catch (error) {
+    // A full disk must not prevent the start. The next checkpoint of the log writes the snapshot.
+    if (!(error instanceof DiskError) || error.code !== 'no-space') throw error;
+  }
 }
 
 /**

@@ -1,0 +1,37 @@
+// A power cut may tear the producer snapshot of a checkpoint. It must be written again before the segments that can rebuild it are removed.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { snapshotPath } from '../../../broker/log/files/snapshot-files.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { batchOfBytes } from '../../support/wire/batch.ts';
+import { Follower } from './follower.ts';
+
+async function withTornSnapshot(): Promise<Follower> {
+  const follower = await Follower.start({ segmentBytes: 100 });
+  await follower.copy(0, 0, batchOfBytes(500, { producerId: 7, producerEpoch: 0, baseSequence: 0 }));
+  await follower.copy(1, 0);
+  await follower.checkpoint();
+  follower.disk.open(snapshotPath('/data/t-0', 2), 'write').truncate(3);
+  return follower;
+}
+
+async function assertOutlivesSegment(follower: Follower): Promise<void> {
+  await follower.life.opened.store.deleteRecordsBefore(follower.stored, 1 as Offset, 'delete-records');
+  await follower.life.housekeeping.retainBelowStart(follower.stored);
+  await follower.loseUnsynced();
+  assert.equal(follower.stored.log.producers.get(7)?.batches.at(-1)?.lastOffset, 0);
+}
+
+test('a start writes a torn snapshot again', async () => {
+  const follower = await withTornSnapshot();
+  await follower.kill();
+  await assertOutlivesSegment(follower);
+});
+
+test('a checkpoint at the same offset writes a torn snapshot again', async () => {
+  const follower = await withTornSnapshot();
+  follower.stored.checkpointDue = true;
+  await follower.checkpoint();
+  await assertOutlivesSegment(follower);
+});
