@@ -193,6 +193,17 @@ export const kafkaLeads: readonly KafkaLead[] = [
     reason: 'This figure is from a build without `sendfile`, which read and verified each byte that it sent.',
   },
   {
+    key: 'perfLarge',
+    text: '`kafka-producer-perf-test` with batches of 256 KB',
+    reason:
+      'Only Caudal waits for the disk, which all three replicas share. [Writing once](production.md#write-large-batches-once) was off, as by default.',
+  },
+  {
+    key: 'perfLightCpu',
+    text: 'The CPU time of three brokers under a light load',
+    reason: 'Only Caudal syncs to disk, and few records share each sync.',
+  },
+  {
     key: 'coreWritesRate',
     text: 'The rate of writes to one broker on one core, with default settings',
     reason:
