@@ -33,7 +33,7 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
       text: 'Bytes of producers with three replicas, for each core that the three brokers use together (only Caudal syncs to disk)',
     },
     { key: 'coreWrites', text: 'Writes to one broker, for each core (only Caudal syncs to disk)' },
-    { key: 'coreReads', text: 'Reads of stored records, for each core (only Caudal verifies checksums)' },
+    { key: 'coreReads', text: 'Repeated reads of stored records, for each core' },
   ],
   'per-core-rates': [
     { key: 'coreReplicatedWritesRate', text: 'The rate that the writes to three replicas reached' },
@@ -190,7 +190,8 @@ export const kafkaLeads: readonly KafkaLead[] = [
   {
     key: 'coreReads',
     text: 'Reads for each core',
-    reason: 'This figure is from a build without `sendfile`, which read and verified each byte that it sent.',
+    reason:
+      'Both use `sendfile`. Caudal also reads a few headers, and checks that the pages are still in memory.',
   },
   {
     key: 'perfLarge',
