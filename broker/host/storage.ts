@@ -6,7 +6,7 @@ import type { MetadataImage } from '../core/metadata/image.ts';
 import { identityFileName, LogDirError, type LogDirIdentity, openLogDir } from '../log/files/log-dir.ts';
 import { removeOldestEntry } from '../log/kept/entry-files.ts';
 import { closeLogStore } from '../log/recovery/store-open.ts';
-import { DiskError, type FolderPlace } from '../../common/port/disk.ts';
+import { type FolderPlace, isNoSpace } from '../../common/port/disk.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { openPartitionLogs, type PartitionLogs } from './partition-logs.ts';
 import { metadataFolderName } from './metadata-log/metadata-folder.ts';
@@ -62,7 +62,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
       return await open(options, withoutReserve);
     } catch (error) {
       const reason = error instanceof LogDirError ? error.cause : error;
-      if (!(reason instanceof DiskError) || reason.code !== 'no-space') throw error;
+      if (!isNoSpace(reason)) throw error;
       if (removeReserve(ports.disk, `${directory}/${metadataFolderName}`))
         ports.logger.warn('the disk is full; the start uses the reserve of the metadata log', { directory });
       else if (!removeOldestEntry({ ...ports, directory })) throw error;

@@ -2,7 +2,7 @@
 // indexes, expiry of producers. Each task is a plain method; the host schedules them.
 
 import type { Offset } from '../../common/base/brand.ts';
-import { DiskError } from '../../common/port/disk.ts';
+import { DiskError, isNoSpace } from '../../common/port/disk.ts';
 import type { Checkpointer } from './checkpointer.ts';
 import { CorruptLogError } from './corrupt-log.ts';
 import { remembersDeleted, syncSnapshots } from './local-start.ts';
@@ -166,7 +166,7 @@ export class Housekeeping {
     try {
       log.roll();
     } catch (error) {
-      if (!(error instanceof DiskError) || error.code !== 'no-space') throw error;
+      if (!isNoSpace(error)) throw error;
       this.#store.onWriteFailure(error);
     }
   }
@@ -221,7 +221,7 @@ export class Housekeeping {
     if (!log.closed && remembersDeleted(stored))
       await syncSnapshots(stored).catch((error: unknown) => {
         // A full disk needs the space of these segments.
-        if (!(error instanceof DiskError) || error.code !== 'no-space') throw error;
+        if (!isNoSpace(error)) throw error;
       });
     if (log.closed || log.segments[count]?.baseOffset !== start) return 0;
     const paths = log.dropSegments(count);

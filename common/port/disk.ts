@@ -27,6 +27,9 @@ export class DiskError extends Error {
   }
 }
 
+export const isNoSpace = (error: unknown): error is DiskError & { readonly code: 'no-space' } =>
+  error instanceof DiskError && error.code === 'no-space';
+
 /**
  * `read`: must exist. `write`: must exist, for reading and writing. `create`: created when missing, for reading and
  * writing. `create-durable`: as `create`, opened so that `writeDurable` costs one device round trip.

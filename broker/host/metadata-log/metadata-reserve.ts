@@ -1,6 +1,6 @@
 // Disk space that the metadata log reserves for a full disk. Without it, nobody could delete a topic to free space.
 
-import { DiskError, type Disk } from '../../../common/port/disk.ts';
+import { type Disk, isNoSpace } from '../../../common/port/disk.ts';
 
 const fileName = 'reserve';
 
@@ -24,7 +24,7 @@ export class MetadataReserve {
       file.close();
       this.#held = true;
     } catch (error) {
-      if (!(error instanceof DiskError && error.code === 'no-space')) throw error;
+      if (!isNoSpace(error)) throw error;
     }
   }
 

@@ -8,7 +8,7 @@
 
 import { assert } from '../../../common/base/assert.ts';
 import { leaderEpoch, offset, type LeaderEpoch, type Offset } from '../../../common/base/brand.ts';
-import { DiskError, type DiskFile } from '../../../common/port/disk.ts';
+import { DiskError, type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import { LeaderEpochs } from '../../../common/base/leader-epochs.ts';
 import type { LogPosition } from '../../core/raft/log-position.ts';
@@ -239,7 +239,7 @@ export class RaftLog {
       this.#active.writeSync([bytes], this.#activeBytes);
     } catch (error) {
       this.#undoWrite();
-      if (!(error instanceof DiskError && error.code === 'no-space' && this.#reserve.giveUp())) {
+      if (!(isNoSpace(error) && this.#reserve.giveUp())) {
         throw appendFailed(error);
       }
       this.#logger.warn('the disk is full; the metadata log uses its reserve', { path: error.path });

@@ -4,7 +4,7 @@
 import { leaderEpoch, type Uuid } from '../../../common/base/brand.ts';
 import type { Ballot } from '../../core/raft/raft-node.ts';
 import { readTextIfAny, replaceFile } from '../../log/files/atomic-file.ts';
-import { type Disk, DiskError } from '../../../common/port/disk.ts';
+import { type Disk, isNoSpace } from '../../../common/port/disk.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
 import { MetadataLogError } from '../metadata-log/metadata-log-error.ts';
 
@@ -50,7 +50,7 @@ export class BallotFile {
         await this.write(ballot);
         return true;
       } catch (error) {
-        if (!(error instanceof DiskError && error.code === 'no-space')) throw error;
+        if (!isNoSpace(error)) throw error;
       }
       if (isStopped()) return false;
       if (!releaseReserve()) await sleep(timers, retryMs);

@@ -7,7 +7,7 @@
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { Clock } from '../../../common/port/clock.ts';
-import { DiskError } from '../../../common/port/disk.ts';
+import { DiskError, isNoSpace } from '../../../common/port/disk.ts';
 import type { Random } from '../../../common/port/random.ts';
 import type { KeptRange } from '../../core/removal/reasons.ts';
 import { standsOut } from '../../core/removal/source-start.ts';
@@ -57,9 +57,6 @@ const keyOf = ({ topicId, partition }: KeptPartition): string => `${topicId}/${p
 
 const deservesAlert = ({ reason, moves }: EntryOnDisk): boolean =>
   moves === undefined ? reason !== 'mirror-recopy' : standsOut(moves);
-
-const isNoSpace = (error: unknown): error is DiskError =>
-  error instanceof DiskError && error.code === 'no-space';
 
 export class KeptStore implements KeptRecords {
   /** The value of `caudal.kept.records.ms`. With 0, nothing is kept. */

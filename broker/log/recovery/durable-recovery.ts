@@ -2,7 +2,7 @@
 // write-ahead log for appends.
 
 import type { Offset } from '../../../common/base/brand.ts';
-import { DiskError } from '../../../common/port/disk.ts';
+import { isNoSpace } from '../../../common/port/disk.ts';
 import type { Checkpointer } from '../checkpointer.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import type { LogStore } from '../log-store.ts';
@@ -55,7 +55,7 @@ export async function startWriteAhead(
   if (resumes && logs.deleted.values().some(({ heldSegments }) => heldSegments.length > 0))
     await checkpointer.run(syncsInFlight).catch((error: unknown) => {
       // A full disk needs the space of these segments.
-      if (!(error instanceof DiskError) || error.code !== 'no-space') throw error;
+      if (!isNoSpace(error)) throw error;
     });
   removeHeldSegments(logs);
 }

@@ -22,7 +22,7 @@ import { readTextIfAny } from '../files/atomic-file.ts';
 import { scanBatches, type ScanEnd, type ScannedBatch } from '../segment/batch-scan.ts';
 import { CorruptLogError, DamagedLogError } from '../corrupt-log.ts';
 import { decodeLeaderEpochs, leaderEpochCheckpointName } from '../files/leader-epoch-checkpoint.ts';
-import { DiskError } from '../../../common/port/disk.ts';
+import { isNoSpace } from '../../../common/port/disk.ts';
 import type { PartitionLogState } from '../partition-log.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import { durableEnd, knownEnds, type OpenPartitionOptions, syncedEnd } from './partition-options.ts';
@@ -110,7 +110,7 @@ function repairSnapshot({ options: { context, point }, producers }: Recovery, of
     writeSnapshot(context, offset, producers);
   } catch (error) {
     // A full disk must not prevent the start. The next checkpoint of the log writes the snapshot.
-    if (!(error instanceof DiskError) || error.code !== 'no-space') throw error;
+    if (!isNoSpace(error)) throw error;
   }
 }
 

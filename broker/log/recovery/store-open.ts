@@ -5,7 +5,7 @@
 // is durable in the segments. So an interrupted recovery can run again and gives the same result.
 
 import type { Offset, TopicId } from '../../../common/base/brand.ts';
-import { type Disk, DiskError } from '../../../common/port/disk.ts';
+import { type Disk, DiskError, isNoSpace } from '../../../common/port/disk.ts';
 import { readTextIfAny, replaceFile } from '../files/atomic-file.ts';
 import { type Damage, DamagedPartitions } from '../damaged-partitions.ts';
 import { Checkpointer, logStartCheckpointName, recoveryPointCheckpointName } from '../checkpointer.ts';
@@ -414,7 +414,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
   }
   const replayedBatches = await recoverLogs(opening).catch((error: unknown) => {
     // The next attempt needs their space.
-    if (error instanceof DiskError && error.code === 'no-space') removeHeldSegments(opening);
+    if (isNoSpace(error)) removeHeldSegments(opening);
     throw error;
   });
   await forgetAbsent(opening);

@@ -2,7 +2,7 @@
 // recently used file without a lease is closed first. Synchronous callers use a file until their next await; asynchronous callers
 // take a lease.
 
-import { type Disk, DiskError, type DiskFile } from '../../../common/port/disk.ts';
+import { type Disk, DiskError, type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
 import type { TrustPorts } from './segment-ranges.ts';
 
 interface Entry {
@@ -22,7 +22,7 @@ export async function syncAndRelease(lease: FileLease): Promise<void> {
   try {
     await lease.file.sync();
   } catch (error) {
-    if (!(error instanceof DiskError) || error.code !== 'no-space') throw error;
+    if (!isNoSpace(error)) throw error;
     // Some file systems report a full disk only at the sync, and have then discarded bytes that they had accepted. No later sync
     // restores them, so the error is reported as `io`.
     throw new DiskError('io', error.path, error.message);

@@ -5,7 +5,7 @@
 // There are at most two of them: the one in use is freed only after the log has moved on. They take smaller groups too. The next
 // start removes them.
 
-import { type Disk, DiskError } from '../../../common/port/disk.ts';
+import { type Disk, DiskError, isNoSpace } from '../../../common/port/disk.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import { WalFile, walFileName } from './wal-file.ts';
 import { appendEntryBytes, headBytes, headerBytes, roundUp } from './wal-format.ts';
@@ -135,7 +135,7 @@ export class WalGrowth {
         this.#end();
       },
       (error: unknown) => {
-        if (error instanceof DiskError && error.code === 'no-space') this.#onNoSpace(bytes);
+        if (isNoSpace(error)) this.#onNoSpace(bytes);
         else this.#options.onFailure(error);
         this.#end();
       },
