@@ -1,5 +1,5 @@
 # Three nodes of eight cores and 32 GiB, one in each zone. A broker uses about one core, so each node gets six brokers. Two cores stay free
-# for their threads, the kernel and DaemonSets. See docs/kubernetes/operator.md#several-brokers-on-a-node.
+# for their threads, the kernel and DaemonSets. See docs/kubernetes/nodes.md#several-brokers-on-a-node.
 apiVersion: caudal.dev/v1alpha1
 kind: BrokerCluster
 metadata: { name: main }
