@@ -1,5 +1,5 @@
 /**
- * Documentation pages only mention existing files and sections, the map in ARCHITECTURE.md has the folders of the import table, and
+ * Documentation pages only mention existing files and sections, the map of the code has the folders of the import table, and
  * `make test` covers the claims of docs/internals/claims.md.
  */
 import assert from 'node:assert/strict';
@@ -53,9 +53,9 @@ test('each link to a section of a page leads to a heading', async () => {
   assert.deepEqual(dead, []);
 });
 
-test('the map in ARCHITECTURE.md names each folder of the import table with its colour, and no other', async () => {
-  const architecture = await readFile(join(root, 'ARCHITECTURE.md'), 'utf8');
-  const mapped = [...architecture.matchAll(/^\| (`[^|]+) \| (pure|portable|real) \|/gm)].flatMap(
+test('the map of the code names each folder of the import table with its colour, and no other', async () => {
+  const page = await readFile(join(root, 'docs/internals/code-map.md'), 'utf8');
+  const mapped = [...page.matchAll(/^\| (`[^|]+) \| (pure|portable|real) \|/gm)].flatMap(
     ([, folders, colour]) =>
       Array.from(folders!.matchAll(/`([^`]+)`/g), ([, path]) => `${path!}: ${colour!}`),
   );

@@ -1,5 +1,6 @@
 /**
- * The folders that each folder may import. ARCHITECTURE.md describes them. A change here is a change of the design. A folder
+ * The folders that each folder may import. docs/internals/code-map.md describes them.
+ * A change here is a change of the design. A folder
  * may always import itself. Only folders with the colour `real` may import `node:` modules and npm packages.
  */
 import { posix } from 'node:path';
