@@ -12,6 +12,7 @@ import {
   type ObjectStoreErrorCode,
 } from '../../../common/port/object-store.ts';
 import type { Timers } from '../../../common/port/timers.ts';
+import { GeneratedObjects } from './generated-objects.ts';
 
 export type BucketOperation = 'put' | 'get' | 'list' | 'delete';
 
@@ -58,6 +59,8 @@ interface Call<T> {
 export class SimBucket {
   /** Tests may read, change and remove objects. */
   readonly objects: Map<string, Uint8Array> = new Map();
+  /** Further objects, which `objects` and `keys` do not show. */
+  readonly generated: GeneratedObjects = new GeneratedObjects();
   readonly requests: Record<BucketOperation, number> = { put: 0, get: 0, list: 0, delete: 0 };
   faults: BucketFaults = noFaults();
   /** While it is set, all requests fail with it: `unavailable` is an outage, `credentials` are expired ones. */
@@ -181,6 +184,7 @@ export class SimBucket {
     const effect = (): (() => void) => {
       this.#flip(body, 'flippedUpload');
       if (!this.ignoresChecksums && crc32c(body, 0, body.length) !== checksum) throw failure('checksum');
+      this.generated.delete(key);
       this.objects.set(key, body);
       return () => {};
     };
@@ -189,7 +193,7 @@ export class SimBucket {
 
   #get(key: string, position: number, into: Uint8Array): Call<void> {
     const effect = (): (() => void) => {
-      const body = this.objects.get(key);
+      const body = this.objects.get(key) ?? this.generated.body(key);
       if (body === undefined) throw failure('not-found');
       if (position + into.length > body.length) throw failure('short');
       return () => {
@@ -202,6 +206,7 @@ export class SimBucket {
 
   #delete(key: string): () => void {
     this.objects.delete(key);
+    this.generated.delete(key);
     return () => {};
   }
 
@@ -212,15 +217,23 @@ export class SimBucket {
     };
     // The first character keeps the token of an empty first page from being empty.
     const after = page?.slice(1) ?? '';
-    const keys = this.keys(prefix).filter((key) => key > startAfter);
+    const isFolder = (name: string): boolean =>
+      groupsFolders === true && name.slice(prefix.length).endsWith('/');
+    const endOf = (name: string): string => (isFolder(name) ? `${name}\uffff` : name);
+    // One more than a page, to know whether another page follows.
+    const sizes = new Map<string, number>();
+    let rest = this.generated.list(prefix, endOf(after) > startAfter ? endOf(after) : startAfter);
+    for (let one = rest.next().value; one !== undefined && sizes.size <= keysMax; one = rest.next().value) {
+      sizes.set(one.key, one.bytes);
+      if (isFolder(nameOf(one.key))) rest = this.generated.list(prefix, endOf(nameOf(one.key)));
+    }
+    const keys = [...this.keys(prefix).filter((key) => key > startAfter), ...sizes.keys()].sort();
     const names = [...new Set(keys.map(nameOf))].filter((name) => name > after);
     const full = Math.min(keysMax, 1_000, names.length);
     const listed = names.slice(0, full > 0 && this.#has('shortPage') ? this.#prng.below(full) : full);
-    const isFolder = (name: string): boolean =>
-      groupsFolders === true && name.slice(prefix.length).endsWith('/');
     const objects = listed.filter((name) => !isFolder(name));
     const result = {
-      objects: objects.map((key) => ({ key, bytes: this.objects.get(key)!.length })),
+      objects: objects.map((key) => ({ key, bytes: sizes.get(key) ?? this.objects.get(key)!.length })),
       folders: listed.filter(isFolder),
       next: listed.length < names.length ? `>${listed.at(-1) ?? after}` : undefined,
     };
