@@ -1,0 +1,76 @@
+/** Gives new brokers the history of a year, in the format of release 0.3.0. `shape.ts` describes the result. */
+import { ownClient } from '../own-client.ts';
+import { patienceMs } from '../patience.ts';
+import type { Peer } from '../peer.ts';
+import { ClusterClient } from '../wire/cluster-client.ts';
+import { type AgedPartition, writeAgedFolder } from './folder.ts';
+import type { AgedLog } from './log-files.ts';
+import { StreamLogs, tableLog } from './logs.ts';
+import {
+  agedBatchBytes,
+  type AgedShape,
+  readablePartitions,
+  retentionMsFor,
+  streamName,
+  streamNames,
+  tableNames,
+} from './shape.ts';
+
+/** Runs `work` with a client that waits for a busy machine. */
+export async function withPatientClient<T>(
+  bootstrap: string,
+  work: (client: ClusterClient) => Promise<T>,
+): Promise<T> {
+  const cluster = ownClient(bootstrap, {
+    connectTimeoutMs: patienceMs,
+    requestTimeoutMs: patienceMs,
+    retryTimeoutMs: patienceMs,
+  });
+  try {
+    return await work(new ClusterClient(cluster));
+  } finally {
+    await cluster.close();
+  }
+}
+
+/**
+ * `brokers` are a whole running cluster without topics. Each of them gets a replica of each partition. They are stopped when
+ * this resolves, and their new files are not synced.
+ */
+export async function ageBrokers(
+  brokers: readonly Pick<Peer, 'bootstrap' | 'dataFolder' | 'stop'>[],
+  shape: AgedShape,
+): Promise<void> {
+  const streams = new StreamLogs(shape, Date.now());
+  const plain = streams.log('plain');
+  const readable = streams.log('readable');
+  const withAborts = streams.log('with aborts');
+  const table = tableLog(Date.now());
+  const streamLog = (topic: string, partition: number): AgedLog => {
+    if (topic === streamName(0) && partition < readablePartitions) return readable;
+    return partition % 5 === 0 ? withAborts : plain;
+  };
+  const streamConfigs = {
+    'retention.ms': String(retentionMsFor(shape, 0)),
+    'segment.bytes': String(shape.segmentBatches * agedBatchBytes),
+  };
+  const topics = [
+    ...streamNames(shape).map((topic) => ({ topic, configs: streamConfigs, logOf: streamLog })),
+    ...tableNames(shape).map((topic) => ({
+      topic,
+      configs: { 'cleanup.policy': 'compact' },
+      logOf: () => table,
+    })),
+  ];
+  const partitions: AgedPartition[] = [];
+  await withPatientClient(brokers[0]!.bootstrap, async (client) => {
+    for (const { topic, configs, logOf } of topics) {
+      const spec = { partitions: shape.partitions, replicationFactor: brokers.length, configs };
+      const topicId = await client.createTopic(topic, spec);
+      for (let partition = 0; partition < shape.partitions; partition++)
+        partitions.push({ topic, topicId, partition, log: logOf(topic, partition) });
+    }
+  });
+  await Promise.all(brokers.map((broker) => broker.stop()));
+  for (const { dataFolder } of brokers) writeAgedFolder(dataFolder, partitions);
+}
