@@ -17,7 +17,7 @@ import {
 } from '../../common/port/record-converter.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { isWrapperFirst } from '../../common/protocol/old-formats/message-cursor.ts';
-import { ConcurrencyLimit } from '../host/replication/concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../common/flow/concurrency-limit.ts';
 import { conversionLimits } from '../limits.ts';
 import type { ConnectionInfo, RequestContext } from './request-context.ts';
 

@@ -29,7 +29,7 @@ import { bucketLimitsWithin } from '../../limits.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import type { TimestampedOffset } from '../../log/read/offset-lookup.ts';
 import type { RetentionFacts } from '../../log/retention.ts';
-import { ConcurrencyLimit } from '../../host/replication/concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../common/flow/concurrency-limit.ts';
 import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
 import { positionProblem } from '../../host/replication/read/reader-position.ts';
 import type { HostedTopic, ReplicaManager } from '../../host/replication/replica-manager.ts';

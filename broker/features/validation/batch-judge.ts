@@ -12,7 +12,7 @@ import { batchCodec, batchHeaderBytes } from '../../../common/protocol/record-ba
 import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { validationLimits as limits } from '../../limits.ts';
 import { decompressedPayload, requestBytesMax } from '../../log/batch/decompressed-payload.ts';
-import { ConcurrencyLimit } from '../../host/replication/concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../common/flow/concurrency-limit.ts';
 import { AcceptedSchemas, type TypesByIndexes } from './rules/accepted-schemas.ts';
 import { BatchScan, type ContentGroup, faultsMax, type SchemaFault } from './rules/batch-scan.ts';
 import { type BatchVerdict, isFinal, uncheckedFault } from './rules/batch-verdict.ts';

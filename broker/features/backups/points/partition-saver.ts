@@ -11,7 +11,7 @@ import type {
   SavedPartitionFile,
 } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { transactionTopicName } from '../../../host/coordinator/internal-topics.ts';
-import type { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import type { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { nextOffsetOf, readCold } from '../../../log/read/log-reader.ts';

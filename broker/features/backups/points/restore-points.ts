@@ -18,7 +18,7 @@ import { checkPeriods } from '../../bucket/rules/term.ts';
 import { bucketLimitsWithin } from '../../../limits.ts';
 import type { BrokerPeers } from '../../../host/broker-peers.ts';
 import { BrokerCalls } from '../../../host/broker-calls.ts';
-import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import { pointAttempts } from '../../bucket/bucket-link.ts';
 import { TermKeeper } from '../../bucket/owner/term-keeper.ts';
 import type { TieredStorage, TieredStorageOptions } from '../../tiering/tiered-storage.ts';

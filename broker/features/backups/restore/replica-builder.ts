@@ -10,7 +10,7 @@ import type { SavedPartition } from '../../../../common/protocol/generated/recor
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../../common/protocol/record-batch.ts';
 import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
-import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';

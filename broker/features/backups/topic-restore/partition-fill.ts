@@ -17,7 +17,7 @@ import {
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
 import { isRestoring, type RestoredOffsets } from '../../../core/metadata/feature-records/topic-restores.ts';
 import { committed } from '../../../host/replication/append/transaction-end.ts';
-import type { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import type { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { bucketLimits } from '../../../limits.ts';

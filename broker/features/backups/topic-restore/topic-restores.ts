@@ -20,7 +20,7 @@ import {
 import { fillPartitionsApi } from '../../../../common/protocol/generated/fill-partitions.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import { BrokerCalls } from '../../../host/broker-calls.ts';
-import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import type { RestorePoints, RestorePointsOptions } from '../points/restore-points.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import { FillJobs } from './fill-jobs.ts';

@@ -15,7 +15,7 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { type MirrorImage, mirrorNamed } from '../../../core/metadata/feature-records/mirrors.ts';
 import { isCompacted } from '../../../log/log-config.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
-import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { CopyContext } from '../copy/copy-context.ts';

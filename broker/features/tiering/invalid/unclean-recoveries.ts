@@ -23,7 +23,7 @@ import { historyBefore, isUndone, type LogHistory } from '../../bucket/rules/inv
 import { type LostMarker, markerBatches } from '../../bucket/rules/open-transactions.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BrokerPorts } from '../../../ports.ts';
-import { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { continuationRemoval } from '../../../host/replication/replica-removals.ts';
 import type { Replica } from '../../../host/replication/replica.ts';

@@ -17,7 +17,7 @@ import { validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { type ColdReader, findDataStart } from '../../../log/read/data-end.ts';
 import type { RemoteEstimates } from '../../../log/read/read-result.ts';
-import type { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import type { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 
 export interface ObjectEstimatesOptions {

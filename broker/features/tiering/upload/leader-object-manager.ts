@@ -34,7 +34,7 @@ import { expiredSegments } from '../../../log/retention.ts';
 import { sealedSegments } from '../../../log/segment/sealed-segments.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
-import type { ConcurrencyLimit } from '../../../host/replication/concurrency-limit.ts';
+import type { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { BucketCheck } from '../../bucket/bucket-check.ts';

@@ -20,7 +20,7 @@ import {
 } from '../../../../common/port/compression.ts';
 import type { ProduceRequestPartitionData } from '../../../../common/protocol/generated/produce.ts';
 import { batchCodec, crcStart, setBatchCrc, withCodec } from '../../../../common/protocol/record-batch.ts';
-import { ConcurrencyLimit } from '../concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 
 export interface RecompressionOptions {
   readonly compression: Compression;

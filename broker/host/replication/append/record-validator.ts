@@ -28,7 +28,7 @@ import { batchPayload } from '../../../../common/protocol/record.ts';
 import { recordsFit } from '../../../../common/protocol/record-cursor.ts';
 import type { BatchSampling } from './batch-sampling.ts';
 import type { HostedTopic } from '../replica-manager.ts';
-import { ConcurrencyLimit } from '../concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 
 export interface BatchOpenerOptions {
   readonly compression: Compression;

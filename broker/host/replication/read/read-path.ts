@@ -27,7 +27,7 @@ import {
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { SequentialReads } from '../../../log/read/sequential-reads.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
-import { ConcurrencyLimit } from '../concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import { RangeReads, type RangeReadsOptions } from '../../../log/read/range-reads.ts';
 
 export interface ReadPathOptions extends ColdReadDependencies {

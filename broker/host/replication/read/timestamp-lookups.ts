@@ -14,7 +14,7 @@ import type { Logger } from '../../../../common/port/logger.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
-import { ConcurrencyLimit } from '../concurrency-limit.ts';
+import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import { RemoteReadError } from '../../../log/read/read-result.ts';
 import type { Tiering } from '../tiering.ts';
 
