@@ -1,4 +1,4 @@
-# Publishes the package, the image and the chart for a tag such as v0.3.0. It needs the secret NPM_TOKEN.
+# Publishes the package, the image and the chart for a tag such as v0.4.0. It needs the secret NPM_TOKEN.
 name: release
 
 on:

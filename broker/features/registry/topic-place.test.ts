@@ -9,7 +9,7 @@ import { placeOf } from './topic-place.ts';
 
 for (const [leader, features, message] of [
   ['Apache Kafka', supportedFeatures, /Broker 1 leads the topic _schemas, but runs Apache Kafka/],
-  ['the last release', registeredFeatures, /Broker 1 .* has no schema registry.* after an upgrade/],
+  ['an older release', registeredFeatures, /Broker 1 .* has no schema registry.* after an upgrade/],
 ] as const)
   test(`the registry is unusable while a broker of ${leader} leads its topic`, () => {
     const cluster = new ClusterFixture(0);

@@ -80,8 +80,12 @@ async function printed({ broker: { program, bootstrap } }: Site, words: string):
 const command = async (site: Site, words: string): Promise<unknown> =>
   JSON.parse(await printed(site, `${words} --output json`));
 
-const restoreRun = (site: Site, more = ''): Promise<unknown> =>
-  command(site, `restore run --node-id 1 --data-dir ${site.broker.dataFolder} ${site.access}${more}`);
+/** Confirms the takeover if the build asks for that. The restore would otherwise wait for a sign of the owner. */
+async function restoreRun(site: Site, source = 'latest'): Promise<unknown> {
+  const { takeover } = ((await command(site, `restore list ${site.access}`)) as Partial<PointRow>[]).at(-1)!;
+  const words = `restore run ${source} --node-id 1 --data-dir ${site.broker.dataFolder} ${site.access}`;
+  return command(site, takeover === undefined ? words : `${words} --take-over ${takeover}`);
+}
 
 /** The list of a release lacks the output of commands that need a bucket. */
 function assertSameFields(before: unknown, now: unknown): void {
@@ -161,9 +165,7 @@ for (const release of releases().filter(({ offers }) => offers.has('command caud
         [byRelease, restored].map((site) => command(site, `restore list ${site.access}`)),
       );
       assertSameFields(before, now);
-      // An older release writes no heartbeat. Without a confirmation, the restore would wait for its next point.
-      const { takeover } = (now as PointRow[]).at(-1)!;
-      assertSameFields(await restoreRun(byRelease), await restoreRun(restored, ` --take-over ${takeover}`));
+      assertSameFields(await restoreRun(byRelease), await restoreRun(restored));
       first.broker.program = today.program;
       await Promise.all([first, restored].map((site) => assertContinues(site, state, data)));
       assertSameFields(point, await command(first, 'restore point'));
@@ -200,10 +202,7 @@ async function restoreEarlierPoint(context: TestContext, old: Build): Promise<Si
   await command(lost, 'restore point');
   await lost.broker.kill();
   const site = await newSite(context, old, lost);
-  await command(
-    site,
-    `restore run latest@${number} --node-id 1 --data-dir ${site.broker.dataFolder} ${site.access}`,
-  );
+  await restoreRun(site, `latest@${number}`);
   await site.broker.start();
   await command(site, 'topic alter clicks --partitions 2');
   await command(site, 'restore point');

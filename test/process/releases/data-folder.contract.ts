@@ -3,10 +3,8 @@
  * writing. Then the newest release opens the folder again, as after a rollback.
  */
 import assert from 'node:assert/strict';
-import { link, mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { keptFolderName } from '../../../broker/log/kept/entry-files.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { caudalPeer } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
@@ -65,16 +63,6 @@ async function useExtremes(data: SampleData): Promise<void> {
     await data.set({ type: 'topic', name }, { 'retention.ms': '86400000' });
 }
 
-/** Adds the files that an entry of kept records has, with a link of a live segment. Returns the path of that link. */
-async function linkKeptPiece(dataFolder: string): Promise<string> {
-  const folder = join(dataFolder, keptFolderName, 'AAAAAAAAAAAAAAAAAAAA-0');
-  const segment = (await readdir(join(dataFolder, 'orders-0'))).findLast((name) => name.endsWith('.log'))!;
-  await mkdir(folder, { recursive: true });
-  await writeFile(join(folder, 'entry'), '');
-  await link(join(dataFolder, 'orders-0', segment), join(folder, '0.log'));
-  return join(folder, '0.log');
-}
-
 export async function testDataFolder(release: Release, story: Story): Promise<void> {
   const title = `today's broker opens a data folder of ${release.name}, ${story}`;
   const isExtreme = story === 'with extreme settings';
@@ -119,8 +107,6 @@ export async function testDataFolder(release: Release, story: Story): Promise<vo
     for (const partition of [0, 1, 2]) await data.write('orders', partition, { after: 'the upgrade' });
     if (isExtreme) await useExtremes(data);
     if (release.commit !== releases().at(-1)!.commit) return void (await checkedContents());
-    const kept = await linkKeptPiece(broker.dataFolder);
     await replaceBy(program);
-    assert.ok((await stat(kept)).size > 0, 'the release leaves kept records alone');
   });
 }

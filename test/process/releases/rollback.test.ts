@@ -27,7 +27,7 @@ import { record } from '../../support/wire/batch.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
 import { StrictS3 } from '../contract/strict-s3.ts';
 import { type Contents, contentsOf, valuesOf } from './contents.ts';
-import { type Build, buildOf, releases, skipWithoutCommit, today } from './releases.ts';
+import { type Build, buildOf, type Release, releases, skipWithoutCommit, today } from './releases.ts';
 import { quickSettings, SampleData, writeValues } from './sample-data.ts';
 
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
@@ -185,31 +185,39 @@ async function loseRecords(site: ClusterSite, topics: readonly string[]): Promis
   await printed(site, 'restore point');
 }
 
-const keptTitle = `${release.name} starts on folders with kept records and ignores them, and the next upgrade finds them again`;
-test(keptTitle, { skip }, async (context) => {
-  const old = await buildOf(release.commit);
-  const site = await found(context);
-  const { client } = site;
-  const keptPlaces = async (): Promise<string[]> =>
-    (await keptIn(site)).entries.map((entry) => `${entry.topic} ${placeOf(entry)}`).sort();
-  await loseRecords(site, ['erased', 'orders']);
-  await printed(site, 'kept destroy erased --yes');
-  assert.deepEqual(await keptPlaces(), ['orders broker 3', 'orders bucket']);
-  const before = await contentsIn(site);
+const knowsKept = ({ offers }: Release): boolean => offers.has('command caudal kept list');
 
-  await rollTo(site, old);
-  await mustHold(keptTitle, async () => {
-    assert.deepEqual(await contentsIn(site), before);
-    await writeValues(client, 'orders', ['later']);
-    await printed(site, 'restore point');
-    assert.equal(await printed(site, `restore export orders ${site.access}`), 'lost 1\nlost 2\n');
-    await assert.rejects(printed(site, `restore export erased ${site.access}`), /damaged/);
-  });
-
-  await rollTo(site, today);
-  await mustHold(keptTitle, async () => {
+for (const older of [releases().findLast((one) => !knowsKept(one))!, release]) {
+  const keptTitle = `${older.name} ${knowsKept(older) ? 'serves' : 'ignores'} today's kept records, and the next upgrade finds them again`;
+  test(keptTitle, { skip: await skipWithoutCommit(older) }, async (context) => {
+    const old = await buildOf(older.commit);
+    const site = await found(context);
+    const { client } = site;
+    const keptPlaces = async (): Promise<string[]> =>
+      (await keptIn(site)).entries.map((entry) => `${entry.topic} ${placeOf(entry)}`).sort();
+    const assertKept = async (): Promise<void> => {
+      assert.deepEqual(await keptPlaces(), ['orders broker 3', 'orders bucket']);
+      assert.equal(await printed(site, 'kept export orders --reason unclean-election'), 'lost 1\nlost 2\n');
+    };
+    await loseRecords(site, ['erased', 'orders']);
+    await printed(site, 'kept destroy erased --yes');
     assert.deepEqual(await keptPlaces(), ['orders broker 3', 'orders bucket']);
-    assert.equal(await printed(site, 'kept export orders --reason unclean-election'), 'lost 1\nlost 2\n');
-    assert.deepEqual(await valuesOf(client, 'orders'), ['first', 'new', 'later']);
+    const before = await contentsIn(site);
+
+    await rollTo(site, old);
+    await mustHold(keptTitle, async () => {
+      assert.deepEqual(await contentsIn(site), before);
+      await writeValues(client, 'orders', ['later']);
+      await printed(site, 'restore point');
+      assert.equal(await printed(site, `restore export orders ${site.access}`), 'lost 1\nlost 2\n');
+      if (knowsKept(older)) await assertKept();
+      else await assert.rejects(printed(site, `restore export erased ${site.access}`), /damaged/);
+    });
+
+    await rollTo(site, today);
+    await mustHold(keptTitle, async () => {
+      await assertKept();
+      assert.deepEqual(await valuesOf(client, 'orders'), ['first', 'new', 'later']);
+    });
   });
-});
+}

@@ -5,22 +5,26 @@ import { patienceMs } from '../../support/patience.ts';
 import { assertRecords, LargeWrites, setWalLevel } from '../broker/large-writes.ts';
 import { buildOf, releases, skipWithoutCommit } from './releases.ts';
 
-const release = releases().at(-1)!;
-const skip = await skipWithoutCommit(release);
+const all = releases();
+const cases = [
+  { release: all.findLast(({ offers }) => !offers.has('setting broker log.wal.bypass.bytes'))!, level: 0 },
+  { release: all.at(-1)!, level: 1 },
+] as const;
 
-test('with the level lowered, the newest release recovers the records that were written once', {
-  skip,
-  timeout: 5 * patienceMs,
-}, async (context) => {
-  const { program } = await buildOf(release.commit);
-  const broker = await startCaudal();
-  context.after(() => broker.remove());
-  await setWalLevel(broker, 1);
-  const writes = new LargeWrites(broker);
-  await writes.untilBypassed().finally(() => writes.stop());
-  await setWalLevel(broker, 0);
-  await broker.kill();
-  broker.program = program;
-  await broker.start();
-  await assertRecords(broker, writes.acknowledged);
-});
+for (const { release, level } of cases)
+  test(`at the level ${level}, ${release.name} recovers the records that were written once`, {
+    skip: await skipWithoutCommit(release),
+    timeout: 5 * patienceMs,
+  }, async (context) => {
+    const { program } = await buildOf(release.commit);
+    const broker = await startCaudal();
+    context.after(() => broker.remove());
+    await setWalLevel(broker, 1);
+    const writes = new LargeWrites(broker);
+    await writes.untilBypassed().finally(() => writes.stop());
+    if (level === 0) await setWalLevel(broker, 0);
+    await broker.kill();
+    broker.program = program;
+    await broker.start();
+    await assertRecords(broker, writes.acknowledged);
+  });

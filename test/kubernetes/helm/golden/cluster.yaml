@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   podSelector:
     matchLabels:
@@ -41,8 +41,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   maxUnavailable: 1
   # An unhealthy pod does not block the drain of its node.
@@ -65,8 +65,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 ---
 # Source: caudal/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -79,8 +79,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 rules:
   - apiGroups:
     - caudal.dev
@@ -288,8 +288,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [caudal.dev]
@@ -317,8 +317,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [caudal.dev]
@@ -344,8 +344,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -368,8 +368,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -392,8 +392,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -417,8 +417,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   selector:
     app.kubernetes.io/name: caudal
@@ -441,8 +441,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   replicas: 1
   selector:
@@ -458,8 +458,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: caudal-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: caudal-0.4.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -471,7 +471,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: operator
-          image: caudal:0.3.0
+          image: caudal:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
@@ -483,7 +483,7 @@ spec:
               value: info
             # The default image of brokers.
             - name: CAUDAL_BROKER_IMAGE
-              value: caudal:0.3.0
+              value: caudal:0.4.0
             # The peers that may connect to the admin port of the brokers.
             - name: CAUDAL_ADMIN_CLIENTS
               value: "{\"operator\":{\"namespaceSelector\":{\"matchLabels\":{\"kubernetes.io/metadata.name\":\"streams\"}},\"podSelector\":{\"matchLabels\":{\"app.kubernetes.io/component\":\"operator\",\"app.kubernetes.io/instance\":\"caudal-test\",\"app.kubernetes.io/name\":\"caudal\"}}}}"
@@ -544,8 +544,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   config:
     log.retention.hours: 48
@@ -564,8 +564,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     caudal.dev/installation: ""
   annotations:
     caudal.dev/namespaces: ""
@@ -582,8 +582,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   clusterRef:
     name: main
@@ -600,8 +600,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   clusterRef:
     name: main
@@ -621,8 +621,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -640,8 +640,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -658,8 +658,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -699,8 +699,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -736,8 +736,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -763,8 +763,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -791,8 +791,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -823,8 +823,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -851,8 +851,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -865,7 +865,7 @@ spec:
   automountServiceAccountToken: false
   containers:
     - name: ready
-      image: caudal:0.3.0
+      image: caudal:0.4.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -898,8 +898,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -912,7 +912,7 @@ spec:
   automountServiceAccountToken: false
   initContainers:
     - name: produce
-      image: caudal:0.3.0
+      image: caudal:0.4.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -941,7 +941,7 @@ spec:
               fieldPath: metadata.uid
   containers:
     - name: consume
-      image: caudal:0.3.0
+      image: caudal:0.4.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -972,8 +972,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-5"
@@ -989,8 +989,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: caudal-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: caudal-0.4.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -1000,7 +1000,7 @@ spec:
       serviceAccountName: caudal-test-crds
       containers:
         - name: crds
-          image: caudal:0.3.0
+          image: caudal:0.4.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1030,8 +1030,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-20"
@@ -1047,8 +1047,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: caudal-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: caudal-0.4.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -1058,7 +1058,7 @@ spec:
       automountServiceAccountToken: false
       containers:
         - name: pull-image
-          image: caudal:0.3.0
+          image: caudal:0.4.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1087,8 +1087,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-5"
@@ -1104,8 +1104,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: caudal-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: caudal-0.4.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -1115,7 +1115,7 @@ spec:
       serviceAccountName: caudal-test-release
       containers:
         - name: release
-          image: caudal:0.3.0
+          image: caudal:0.4.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

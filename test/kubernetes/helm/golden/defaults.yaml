@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   podSelector:
     matchLabels:
@@ -41,8 +41,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   maxUnavailable: 1
   # An unhealthy pod does not block the drain of its node.
@@ -65,8 +65,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 ---
 # Source: caudal/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -79,8 +79,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 rules:
   - apiGroups:
     - caudal.dev
@@ -288,8 +288,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [caudal.dev]
@@ -317,8 +317,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [caudal.dev]
@@ -344,8 +344,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -368,8 +368,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -392,8 +392,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -417,8 +417,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   selector:
     app.kubernetes.io/name: caudal
@@ -441,8 +441,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
 spec:
   replicas: 1
   selector:
@@ -458,8 +458,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: caudal-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: caudal-0.4.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -471,7 +471,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: operator
-          image: caudal:0.3.0
+          image: caudal:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
@@ -483,7 +483,7 @@ spec:
               value: info
             # The default image of brokers.
             - name: CAUDAL_BROKER_IMAGE
-              value: caudal:0.3.0
+              value: caudal:0.4.0
             # The peers that may connect to the admin port of the brokers.
             - name: CAUDAL_ADMIN_CLIENTS
               value: "{\"operator\":{\"namespaceSelector\":{\"matchLabels\":{\"kubernetes.io/metadata.name\":\"streams\"}},\"podSelector\":{\"matchLabels\":{\"app.kubernetes.io/component\":\"operator\",\"app.kubernetes.io/instance\":\"caudal-test\",\"app.kubernetes.io/name\":\"caudal\"}}}}"
@@ -544,8 +544,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     caudal.dev/installation: ""
   annotations:
     caudal.dev/namespaces: ""
@@ -562,8 +562,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -581,8 +581,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -599,8 +599,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -640,8 +640,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -677,8 +677,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -704,8 +704,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -732,8 +732,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -764,8 +764,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -792,8 +792,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -806,7 +806,7 @@ spec:
   automountServiceAccountToken: false
   containers:
     - name: ready
-      image: caudal:0.3.0
+      image: caudal:0.4.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -839,8 +839,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-5"
@@ -856,8 +856,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: caudal-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: caudal-0.4.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -867,7 +867,7 @@ spec:
       serviceAccountName: caudal-test-crds
       containers:
         - name: crds
-          image: caudal:0.3.0
+          image: caudal:0.4.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -897,8 +897,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-20"
@@ -914,8 +914,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: caudal-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: caudal-0.4.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -925,7 +925,7 @@ spec:
       automountServiceAccountToken: false
       containers:
         - name: pull-image
-          image: caudal:0.3.0
+          image: caudal:0.4.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -954,8 +954,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-5"
@@ -971,8 +971,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: caudal-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: caudal-0.4.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -982,7 +982,7 @@ spec:
       serviceAccountName: caudal-test-release
       containers:
         - name: release
-          image: caudal:0.3.0
+          image: caudal:0.4.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 spec:
   podSelector:
@@ -46,8 +46,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 spec:
   maxUnavailable: 1
@@ -71,8 +71,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     example.org/role: caudal
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 rules:
   - apiGroups:
@@ -119,8 +119,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
@@ -149,8 +149,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -177,8 +177,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -202,8 +202,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 rules:
   - apiGroups:
@@ -227,8 +227,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 rules:
   - apiGroups:
@@ -423,8 +423,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 rules:
   - apiGroups:
@@ -619,8 +619,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -644,8 +644,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -669,8 +669,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -695,8 +695,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 spec:
   selector:
@@ -720,8 +720,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 spec:
   replicas: 2
@@ -738,9 +738,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
+        app.kubernetes.io/version: 0.4.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.3.0
+        helm.sh/chart: caudal-0.4.0
         team: data
       annotations:
         example.org/note: hello
@@ -866,8 +866,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 spec:
   zones:
@@ -886,8 +886,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
     caudal.dev/installation: ""
   annotations:
@@ -905,8 +905,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 spec:
   selector:
@@ -932,8 +932,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 spec:
   namespaceSelector:
@@ -963,8 +963,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     release: prometheus
     team: data
 spec:
@@ -1566,8 +1566,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     release: prometheus
     team: data
 spec:
@@ -1594,8 +1594,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     release: prometheus
     team: data
 spec:
@@ -1627,8 +1627,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
 spec:
   clusterRef:
@@ -1649,8 +1649,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1669,8 +1669,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1688,8 +1688,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1730,8 +1730,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1756,8 +1756,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1784,8 +1784,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1813,8 +1813,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1846,8 +1846,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1879,8 +1879,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1912,8 +1912,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1941,8 +1941,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1970,8 +1970,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1999,9 +1999,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     example.org/pool: tools
-    helm.sh/chart: caudal-0.3.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: test
@@ -2057,9 +2057,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     example.org/pool: tools
-    helm.sh/chart: caudal-0.3.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: test
@@ -2142,8 +2142,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -2160,9 +2160,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
+        app.kubernetes.io/version: 0.4.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.3.0
+        helm.sh/chart: caudal-0.4.0
         team: data
       annotations:
         example.org/note: hello
@@ -2216,8 +2216,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -2234,9 +2234,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
+        app.kubernetes.io/version: 0.4.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.3.0
+        helm.sh/chart: caudal-0.4.0
         team: data
       annotations:
         example.org/note: hello
@@ -2289,8 +2289,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: caudal-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: caudal-0.4.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -2307,9 +2307,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.3.0
+        app.kubernetes.io/version: 0.4.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.3.0
+        helm.sh/chart: caudal-0.4.0
         team: data
       annotations:
         example.org/note: hello

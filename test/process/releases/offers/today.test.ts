@@ -23,6 +23,7 @@ const firstOffers: Readonly<Record<number, readonly string[]>> = {
     'resource v1alpha1/Mirror',
     'resource v1alpha1/Schema',
   ],
+  5: ['command caudal kept list', 'setting broker log.wal.bypass.bytes'],
 };
 
 for (const [at, release] of releases().entries())
