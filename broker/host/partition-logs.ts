@@ -2,6 +2,7 @@
 
 import type { TopicId } from '../../common/base/brand.ts';
 import { ChunkPool } from '../../common/base/chunk.ts';
+import { unlimitedBudget } from '../../common/port/turn-budget.ts';
 import type { ConfigCache } from '../core/config/config-cache.ts';
 import { isRetired } from '../core/metadata/feature-records/fold.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
@@ -26,10 +27,12 @@ import { hiddenName } from '../../common/protocol/hidden-name.ts';
 import { undeleteVersion } from '../core/metadata/features.ts';
 
 export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep'> {
+  /** An offline command has no timers, and never pauses. */
   readonly ports: Pick<
     BrokerPorts,
     'disk' | 'crc32c' | 'clock' | 'random' | 'logger' | 'bucket' | 'memoryBytesMax'
-  >;
+  > &
+    Partial<Pick<BrokerPorts, 'timers'>>;
   readonly directory: string;
   readonly image: MetadataImage;
   readonly configs: ConfigCache;
@@ -96,6 +99,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   });
   const walFolder = `${directory}/wal`;
   const foreign = !disk.exists(walFolder);
+  options.onStep?.(() => 'reading the write-ahead log');
   const wal = await WriteAheadLog.open({
     disk,
     directory: walFolder,
@@ -123,6 +127,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
         tail,
         crc32c,
         clock,
+        budget: ports.timers?.budget ?? unlimitedBudget,
         random,
         logger,
         keptMs: configs.brokerConfig(image).caudalKeptRecordsMs,

@@ -9,6 +9,7 @@ import type { SimMachine } from '../../test/sim/world/sim-machine.ts';
 import { SimWorld } from '../../test/sim/world/sim-world.ts';
 import { brokerId } from '../../common/base/brand.ts';
 import { Prng } from '../../common/base/prng.ts';
+import { systemTimers } from '../../common/os/timers.ts';
 import { ConfigCache } from '../core/config/config-cache.ts';
 import type { DiskFile } from '../../common/port/disk.ts';
 import { openOwnMetadata } from './cluster-link.ts';
@@ -51,7 +52,7 @@ function starts({ ports }: SimMachine, disk: SimDisk): Promise<boolean> {
   const nodeId = 1;
   const owner = { brokerId: brokerId(nodeId), staticConfigs: new Map<string, string>() };
   const onFatal = (): void => undefined;
-  const simulated = { ...ports, disk };
+  const simulated = { ...ports, disk, timers: systemTimers };
   return openStorage({
     ports: simulated,
     directory,

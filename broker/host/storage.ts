@@ -8,7 +8,7 @@ import { removeOldestEntry } from '../log/kept/entry-files.ts';
 import { closeLogStore } from '../log/recovery/store-open.ts';
 import { type FolderPlace, isNoSpace } from '../../common/port/disk.ts';
 import type { BrokerPorts } from '../ports.ts';
-import { openPartitionLogs, type PartitionLogs } from './partition-logs.ts';
+import { openPartitionLogs, type PartitionLogs, type PartitionLogsOptions } from './partition-logs.ts';
 import { metadataFolderName } from './metadata-log/metadata-folder.ts';
 import { removeReserve } from './metadata-log/metadata-reserve.ts';
 import type { ClusterLink } from './cluster-link.ts';
@@ -70,6 +70,30 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
   }
 }
 
+const progressIntervalMs = 5_000;
+
+/** Opens the partition logs, and logs the progress of a slow recovery. */
+async function openWithProgress(
+  options: PartitionLogsOptions & { readonly ports: BrokerPorts },
+): Promise<PartitionLogs> {
+  const { timers, logger } = options.ports;
+  let progress = (): string => '';
+  const report = (): void => {
+    logger.info('recovery continues', { progress: progress() });
+    timer = timers.after(progressIntervalMs, report);
+  };
+  let timer = timers.after(progressIntervalMs, report);
+  const onStep = (step: () => string): void => {
+    progress = step;
+    options.onStep?.(step);
+  };
+  try {
+    return await openPartitionLogs({ ...options, onStep });
+  } finally {
+    timer.cancel();
+  }
+}
+
 async function open(options: StorageOptions, withoutReserve: boolean): Promise<OpenedStorage> {
   const { ports, directory, configs } = options;
   const { identity, lock } = await openLogDir(ports.disk, {
@@ -86,7 +110,7 @@ async function open(options: StorageOptions, withoutReserve: boolean): Promise<O
     const restoring = options.restoreLogs?.(identity, cluster.metadata.image());
     if (restoring !== undefined) await restoring;
     let fail: (error: Error) => void = options.onDiskFailure;
-    const opened = await openPartitionLogs({
+    const opened = await openWithProgress({
       ports,
       directory,
       image: cluster.metadata.image(),

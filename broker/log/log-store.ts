@@ -10,6 +10,7 @@ import type { Chunk } from '../../common/base/chunk.ts';
 import type { Crc32c } from '../../common/port/checksum.ts';
 import type { Clock } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
+import type { WorkBudget } from '../../common/port/turn-budget.ts';
 import { keepsRecords, keptRanges, type RemovalReason } from '../core/removal/reasons.ts';
 import { KeptStore } from './kept/kept-store.ts';
 import { DiskHealth, diskOffline, type DiskState, noSpaceForWal, stopping } from './disk-health.ts';
@@ -35,6 +36,7 @@ export interface LogStoreContext extends FolderContext {
   readonly tail: TailCache;
   readonly crc32c: Crc32c;
   readonly clock: Clock;
+  readonly budget: WorkBudget;
   /** The value of `caudal.kept.records.ms` at the start. */
   readonly keptMs: number;
 }

@@ -23,6 +23,12 @@ export interface Turns {
   afterMicrotasks(callback: () => void): void;
 }
 
+/** The part of the budget that a long loop needs. */
+export type WorkBudget = Pick<TurnBudget, 'isSpent' | 'nextSlice'>;
+
+/** For a program that serves no requests, such as an offline command. */
+export const unlimitedBudget: WorkBudget = { isSpent: () => false, nextSlice: () => Promise.resolve() };
+
 export class TurnBudget {
   readonly #turns: Turns;
   readonly #nowMs: () => number;

@@ -1,5 +1,6 @@
 // The facts about a partition that a start has from the checkpoints and the write-ahead log, before it opens the folder.
 
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import type { ScanOptions } from '../segment/batch-scan.ts';
 import type { Segment, SegmentContext } from '../segment/segment.ts';
@@ -10,6 +11,7 @@ export interface OpenPartitionOptions {
   readonly detachKept?: (baseOffset: number, offset: number) => Promise<void> | undefined;
   readonly context: SegmentContext;
   readonly reads: RecoveryReads;
+  readonly budget: WorkBudget;
   readonly clean: boolean;
   /**
    * The first segment may begin after `logStartOffset`. The checkpoint with the real start is lost, or another program wrote the

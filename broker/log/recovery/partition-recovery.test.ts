@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { unlimitedBudget } from '../../../common/port/turn-budget.ts';
 import { SimClock } from '../../../test/sim/world/sim-clock.ts';
 import { SimDisk } from '../../../test/sim/world/sim-disk.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
@@ -53,6 +54,7 @@ function diskWith(segments: Readonly<Record<number, readonly number[]>>): SimDis
 const open = (disk: SimDisk, known: RecoveryPoint | undefined): Promise<OpenedPartition> =>
   openPartition({
     context: { disk, files: new FilePool(disk, 4), crc32c, directory },
+    budget: unlimitedBudget,
     reads: new RecoveryReads(new SimClock({ nowMs: 0 })),
     clean: false,
     mayStartLater: false,

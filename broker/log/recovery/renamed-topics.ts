@@ -3,6 +3,7 @@
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { Disk } from '../../../common/port/disk.ts';
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import { readTextIfAny } from '../files/atomic-file.ts';
 import { parsePartitionFolder, partitionFolderName } from '../files/partition-folder.ts';
 import { decodePartitionMetadata, partitionMetadataName } from '../files/partition-metadata.ts';
@@ -30,16 +31,21 @@ export function withPresentNames(
   return present;
 }
 
-/** Returns the names of the misplaced folders, by the names that they should have. Throws DiskError. */
-export function misplacedFolders(
-  { disk, directory }: { readonly disk: Disk; readonly directory: string },
+/** Returns the names of the misplaced folders, by the names that they should have. Rejects with DiskError. */
+export async function misplacedFolders(
+  {
+    disk,
+    directory,
+    budget,
+  }: { readonly disk: Disk; readonly directory: string; readonly budget: WorkBudget },
   known: KnownNames,
-): Map<string, string> {
+): Promise<Map<string, string>> {
   const found = new Map<string, string>();
   const inPlace: string[] = [];
   for (const { name, directory: isFolder } of disk.list(directory)) {
     const folder = isFolder ? parsePartitionFolder(name) : undefined;
     if (folder === undefined) continue;
+    if (budget.isSpent()) await budget.nextSlice();
     const topicId = topicIdIn(disk, `${directory}/${name}`);
     if (topicId === undefined) continue;
     const topic = known(topicId, folder.partition)?.topic;

@@ -3,6 +3,8 @@
 //
 // The marker of a clean shutdown is removed durably before anything else. The write-ahead log is released only once all its data
 // is durable in the segments. So an interrupted recovery can run again and gives the same result.
+//
+// Each loop that uses the disk pauses by the budget, because the process answers probes and the quorum meanwhile.
 
 import type { Offset, TopicId } from '../../../common/base/brand.ts';
 import { type Disk, DiskError, isNoSpace } from '../../../common/port/disk.ts';
@@ -114,7 +116,7 @@ function optionsFor(
   { flushMode }: LogConfig,
 ): OpenPartitionOptions {
   const name = `${identity.topic}-${identity.partition}`;
-  const { disk, files, crc32c, directory } = opening.options.context;
+  const { disk, files, crc32c, directory, budget } = opening.options.context;
   const named = opening.points.get(name);
   const point = named?.topicId === identity.topicId ? named : undefined;
   const { foreign } = opening.options;
@@ -124,6 +126,7 @@ function optionsFor(
   return {
     context: { disk, files, crc32c, directory: `${directory}/${opening.misplaced.get(name) ?? name}` },
     reads: opening.reads,
+    budget,
     detachKept: (baseOffset, offset) => opening.store.kept.detach(identity, baseOffset, offset),
     clean: opening.wasClean,
     mayStartLater: foreign || opening.lacksPoints,
@@ -137,9 +140,10 @@ function optionsFor(
 }
 
 async function openFolder(opening: Opening, name: string): Promise<void> {
-  const { disk, directory } = opening.options.context;
+  const { disk, directory, budget } = opening.options.context;
   const folder = parsePartitionFolder(name);
   if (folder === undefined || folder.topic === metadataTopic) return;
+  if (budget.isSpent()) await budget.nextSlice();
   // The topic id is also in a checkpoint that covers records of the folder. If both sources lack it, no checkpoint has covered the
   // folder. Then the write-ahead log has all its acknowledged records, and the folder may be the rest of an older topic with that
   // name.
@@ -334,17 +338,21 @@ export function readClosedAt(disk: Disk, directory: string): number | undefined 
   return group === undefined ? undefined : Number(group);
 }
 
-function namesOf({
+async function namesOf({
   context,
   known,
   mayHaveRenames,
-}: OpenStoreOptions): Pick<Opening, 'points' | 'lacksPoints' | 'misplaced'> {
+}: OpenStoreOptions): Promise<Pick<Opening, 'points' | 'lacksPoints' | 'misplaced'>> {
   const { disk, directory, crc32c } = context;
   const stored = readRecoveryCheckpoint(disk, `${directory}/${recoveryCheckpointName}`, crc32c);
   const points = stored ?? new Map<string, RecoveryPoint>();
   const lacksPoints = stored === undefined;
   return mayHaveRenames === true
-    ? { points: withPresentNames(points, known), lacksPoints, misplaced: misplacedFolders(context, known) }
+    ? {
+        points: withPresentNames(points, known),
+        lacksPoints,
+        misplaced: await misplacedFolders(context, known),
+      }
     : { points, lacksPoints, misplaced: new Map() };
 }
 
@@ -352,6 +360,7 @@ function namesOf({
 async function recoverLogs(opening: Opening): Promise<number> {
   const { store, options } = opening;
   const { wal } = store;
+  const { budget } = store.context;
   await openFolders(opening);
   for (const point of opening.points.values()) checkPresent(opening, point);
   const replay = new StoreReplay(store, opening.deleted, {
@@ -370,12 +379,14 @@ async function recoverLogs(opening: Opening): Promise<number> {
   await replay.run(wal.history.entries());
   for (const stored of store.partitions()) checkEnd(opening, stored);
   for (const stored of replay.truncated) {
+    if (budget.isSpent()) await budget.nextSlice();
     const hadNone = opening.pointOf.get(stored)?.snapshot === -1;
     if (!stored.log.closed)
       await rebuildProducers(stored.log, hadNone ? stored.log.recoveryPoint : undefined);
   }
   for (const [log, deleted] of opening.deleted) if (deleted.isNeededBy(log)) await deleted.restore(log);
   assumeCompactions(opening);
+  options.onStep?.(() => 'syncing the recovered logs');
   await startWriteAhead(opening, replay.truncated);
   return replay.appended;
 }
@@ -390,12 +401,13 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
   const wasClean = disk.exists(cleanPath);
   const foreignOffsets = (name: string): Map<string, Offset> =>
     options.foreign ? readOffsetCheckpoint(disk, `${directory}/${name}`) : new Map<string, Offset>();
+  options.onStep?.(() => 'reading the checkpoint of the logs');
   const opening: Opening = {
     options,
     store,
     checkpointer,
     wasClean,
-    ...namesOf(options),
+    ...(await namesOf(options)),
     recoveryOffsets: foreignOffsets(recoveryPointCheckpointName),
     startOffsets: foreignOffsets(logStartCheckpointName),
     truncations: await readLoggedTruncations(wal),
@@ -464,5 +476,15 @@ export async function closeLogStore(
   assertOnline(store);
   const marker = { version: 0, brokerEpoch, walGroup: store.wal.durableGroup };
   await replaceFile(disk, `${directory}/${cleanShutdownName}`, JSON.stringify(marker));
-  store.context.files.closeAll();
+  await closeFiles(store);
+}
+
+async function closeFiles(store: LogStore): Promise<void> {
+  const { files, budget } = store.context;
+  for (const { log } of store.partitions())
+    for (const { logPath } of log.segments) {
+      if (budget.isSpent()) await budget.nextSlice();
+      files.drop(logPath);
+    }
+  files.closeAll();
 }

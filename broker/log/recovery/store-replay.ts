@@ -66,8 +66,10 @@ export class StoreReplay {
 
   /** Rejects with DiskError. */
   async run(entries: AsyncIterable<WalEntry>): Promise<void> {
+    const { budget } = this.#store.context;
     const touched = new Set<PartitionLog>();
     for await (const entry of entries) {
+      if (budget.isSpent()) await budget.nextSlice();
       this.entries++;
       const target = this.#callbacks.find(entry);
       if (target === undefined) {
@@ -76,7 +78,10 @@ export class StoreReplay {
       }
       if (await this.#apply(target, entry)) touched.add(target.stored.log);
     }
-    for (const log of touched) if (!log.closed) this.#flush(log);
+    for (const log of touched) {
+      if (budget.isSpent()) await budget.nextSlice();
+      if (!log.closed) this.#flush(log);
+    }
   }
 
   /** Returns true if the log may have batches that are not written yet. */

@@ -3,7 +3,8 @@
  * system except for volumes, no capabilities, no service account token.
  *
  * Probes: the admin port is opened before the logs are recovered. The startup and liveness probes only check that the process
- * responds, so they never interrupt a long recovery. Readiness is reported by the broker.
+ * responds. A recovery pauses between its steps to answer them, so it may take any time. But a disk call that
+ * blocks for a minute fails the liveness probe, also during a recovery. Readiness is reported by the broker.
  */
 import type { JsonObject, StringMap } from '../../api/schema.ts';
 import { restartAnnotation } from '../../api/v1alpha1/group.ts';

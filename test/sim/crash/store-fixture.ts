@@ -143,8 +143,10 @@ export async function boot(disk: SimDisk, topics: Topics, prng: Prng): Promise<L
       if (!disk.isDead) throw error;
     },
   });
+  let steps = 0;
+  const budget = { isSpent: () => ++steps % 5 === 0, nextSlice: () => settle(1) };
   const opened = await openLogStore({
-    context: { disk, directory, files, tail, crc32c, clock, random, logger: silentLogger, keptMs },
+    context: { disk, directory, files, tail, crc32c, clock, budget, random, logger: silentLogger, keptMs },
     wal,
     foreign: false,
     removed: new Set(),

@@ -15,6 +15,7 @@ import type { StoredPartition } from '../../../broker/log/stored-partition.ts';
 import { TailCache } from '../../../broker/log/read/tail-cache.ts';
 import { WriteAheadLog } from '../../../broker/log/wal/write-ahead-log.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
+import { unlimitedBudget } from '../../../common/port/turn-budget.ts';
 import { silentLogger } from '../../../common/port/logger.ts';
 import {
   batchBytes,
@@ -128,6 +129,7 @@ export class CompactionFixture {
         tail,
         crc32c,
         clock,
+        budget: unlimitedBudget,
         random,
         logger: silentLogger,
       },
