@@ -296,7 +296,6 @@ export const citedLeads: readonly { key: string; leader: Leader; page: string }[
   { key: 'clusterIdleRss', leader: 'ours', page: 'README.md ("little memory")' },
   { key: 'coreWritesRate', leader: 'theirs', page: 'README.md ("either can lead")' },
   { key: 'perfDefault', leader: 'ours', page: 'README.md ("either can lead")' },
-  { key: 'unsyncedReplayP99', leader: 'theirs', page: 'README.md ("delay its producers less")' },
   { key: 'oldConsumer', leader: 'theirs', page: 'docs/develop/clients.md ("faster")' },
 ];
 
