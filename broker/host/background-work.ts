@@ -37,6 +37,8 @@ export interface UpkeepOptions {
   readonly retention: RetentionPolicy;
   readonly compactionLimits: readonly CompactionLimit[];
   readonly config: () => BrokerConfig;
+  /** True if a user has given this broker setting a value. */
+  readonly isSet: (name: string) => boolean;
 }
 
 /** Interval of the checks if a checkpoint is due. */
@@ -85,7 +87,7 @@ export class BackgroundWork {
     this.cleaner = new LogCleaner({
       store: storage.store,
       compression: ports.compression,
-      settings: () => cleanerSettings(config()),
+      settings: () => cleanerSettings(options),
       budget: timers.budget,
       pause: (ms) => sleep(timers, ms),
       checkpoint: () => this.housekeeping.checkpoint(),
@@ -206,8 +208,14 @@ function cleanableEnd(
   return Math.min(replica.lastStableOffset, ...ends) as Offset;
 }
 
-const cleanerSettings = (config: BrokerConfig): CleanerSettings => ({
-  mapBytesMax: config.logCleanerDedupeBufferSize,
-  loadFactor: config.logCleanerIoBufferLoadFactor,
-  bytesPerSecond: config.logCleanerIoMaxBytesPerSecond,
-});
+/** The default size of the map of keys is at most an eighth of the memory limit. */
+function cleanerSettings({ config, isSet, ports }: UpkeepOptions): CleanerSettings {
+  const memoryBytesMax = isSet('log.cleaner.dedupe.buffer.size')
+    ? Infinity
+    : (ports.memoryBytesMax ?? Infinity);
+  return {
+    mapBytesMax: Math.min(config().logCleanerDedupeBufferSize, memoryBytesMax / 8),
+    loadFactor: config().logCleanerIoBufferLoadFactor,
+    bytesPerSecond: config().logCleanerIoMaxBytesPerSecond,
+  };
+}

@@ -103,3 +103,12 @@ export function segmentGroups(
   }
   return groups;
 }
+
+/**
+ * Decides if the first segment of a group is copied although it loses no record. A large one waits until the
+ * others together have its size. So a merge at least doubles it, and a log keeps few segments.
+ */
+export function isWorthMerging(sizes: readonly number[], { segmentBytes }: SegmentLimits): boolean {
+  const total = sizes.reduce((sum, size) => sum + size, 0);
+  return sizes[0]! < segmentBytes / 16 || 2 * sizes[0]! <= total;
+}

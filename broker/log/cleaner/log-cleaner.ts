@@ -20,7 +20,7 @@ import { Segment } from '../segment/segment.ts';
 import { swapSegments } from '../segment/segment-swap.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import { noRemovalLimits, noRemovals, type RemovalLimits } from './batch-retention.ts';
-import { type CleaningRange, cleaningRange, segmentGroups } from './cleaning-plan.ts';
+import { type CleaningRange, cleaningRange, isWorthMerging, segmentGroups } from './cleaning-plan.ts';
 import type { CleaningCounts, CleaningPass } from './cleaning-pass.ts';
 import { cleaningFacts, learnTimes, rollOverdue } from './cleaning-facts.ts';
 import { buildOffsetMap } from './map-building.ts';
@@ -31,7 +31,7 @@ import { SegmentCopy, type CopyRules } from './segment-copy.ts';
 import { CleanedTransactions } from './transactions.ts';
 
 export interface CleanerSettings {
-  /** log.cleaner.dedupe.buffer.size. */
+  /** log.cleaner.dedupe.buffer.size, or a share of the memory limit. */
   readonly mapBytesMax: number;
   /** log.cleaner.io.buffer.load.factor. */
   readonly loadFactor: number;
@@ -133,11 +133,13 @@ export class LogCleaner {
   async #dirtiest(done: ReadonlySet<StoredPartition>): Promise<StoredPartition | undefined> {
     let best: StoredPartition | undefined;
     let bestRatio = 0;
+    const { budget } = this.#options.store.context;
     for (const stored of this.#options.store.partitions()) {
-      if (this.#mustStop) return undefined;
       const exceededBytes = this.#uncleanable.get(stored)?.exceededBytes ?? Infinity;
       if (storedBytesMax(stored.log.config) > exceededBytes) this.#uncleanable.delete(stored);
       if (done.has(stored) || this.#uncleanable.has(stored) || !isCompacted(stored.log.config)) continue;
+      if (budget.isSpent()) await budget.nextSlice();
+      if (this.#mustStop) return undefined;
       if (!(await this.#guarded(stored, () => this.#prepare(stored)))) continue;
       const range = this.#dueRange(stored, beyondAllSegments);
       if (range === undefined) continue;
@@ -246,6 +248,7 @@ export class LogCleaner {
       log.cleanedOffset = end as Offset;
       stored.checkpointDue = true;
     } finally {
+      map.release();
       this.#count(counts);
     }
     const { statistics } = this;
@@ -311,27 +314,33 @@ export class LogCleaner {
     const sealed = log.segments.slice(0, facts.length);
     let first = 0;
     for (const count of segmentGroups(facts, log.config)) {
-      const inputs = sealed.slice(first, first + count);
-      first += count;
-      await this.#copyGroup(inputs, facts[first - 1]!.nextBaseOffset, rules, pass);
+      const end = first + count;
+      while (first < end)
+        first += await this.#copyGroup(sealed.slice(first, end), facts[end - 1]!.nextBaseOffset, rules, pass);
     }
   }
 
+  /** Returns the number of inputs that are done: all, or only the first if that stays as it is. */
   async #copyGroup(
     inputs: readonly Segment[],
     nextBaseOffset: number,
     rules: CopyRules,
     pass: CleaningPass,
-  ): Promise<void> {
+  ): Promise<number> {
     const { store } = this.#options;
     const { log } = pass;
     pass.pacer.check();
     const output = Segment.cleaned(log.context, inputs[0]!.baseOffset);
     try {
       const copy = new SegmentCopy(output, rules, pass);
-      for (const input of inputs) await copy.add(input, input === inputs.at(-1));
-      copy.finish(nextBaseOffset);
-      if (!copy.changed && inputs.length === 1) return output.discard();
+      const isAlone = inputs.length === 1;
+      const sizes = inputs.map(({ size }) => size);
+      await copy.add(inputs[0]!, isAlone);
+      // The copy has no file yet.
+      if (!copy.changed && !isAlone && !isWorthMerging(sizes, log.config)) return 1;
+      for (const input of inputs.slice(1)) await copy.add(input, input === inputs.at(-1));
+      await copy.finish(nextBaseOffset);
+      if (!copy.changed && isAlone) return 1;
       output.inheritAge(inputs);
     } catch (error) {
       if (log.closed) output.leave();
@@ -340,6 +349,7 @@ export class LogCleaner {
     }
     const old = await this.#swap(inputs, output, pass);
     store.deletions.addFiles(old, store.context.clock.wall() + log.config.fileDeleteDelayMs);
+    return inputs.length;
   }
 
   async #swap(

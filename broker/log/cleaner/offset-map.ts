@@ -17,6 +17,9 @@ const firstSlotsMin = 4096;
 /** Slots that are copied between two checks of the clock. */
 const slotsPerStep = 1024;
 
+/** The garbage collector might keep a table beside the next one, or for as long as the broker is idle. */
+const free = (table: Int32Array<ArrayBuffer>): void => void table.buffer.transfer(0);
+
 export interface OffsetMapOptions {
   /** Places for entries, at most. */
   readonly slots: number;
@@ -32,7 +35,7 @@ export class OffsetMap {
   readonly #loadFactor: number;
   #slots: number;
   /** Two views of the same memory, so that a lookup needs one cache line. */
-  #hashes: Int32Array;
+  #hashes: Int32Array<ArrayBuffer>;
   /** Offset plus one; 0 where the slot is free. */
   #offsets: Float64Array;
   size = 0;
@@ -105,6 +108,12 @@ export class OffsetMap {
       for (let word = 0; word < hashAt(1); word++)
         this.#hashes[hashAt(slot) + word] = hashes[hashAt(old) + word]!;
     }
+    free(hashes);
+  }
+
+  /** The map must not be used after this call. */
+  release(): void {
+    free(this.#hashes);
   }
 
   /** Stores `offset` as the newest of the key. Returns false, and stores nothing, when a new key does not fit: call `makeRoom`. */

@@ -1,6 +1,8 @@
 // Second step of a cleaning: copies the records that stay from adjacent segments into one. A batch that loses no record is copied
 // byte for byte; others are rewritten with their codec.
 //
+// Nothing is written while the first input is unchanged. At the first change, its earlier batches are read again.
+//
 // Three kinds of batches stay even when they are empty:
 // - The last batch of the last segment, so that no offsets are missing between two segments.
 // - The last batch of each producer, because it carries the producer's sequence.
@@ -65,6 +67,8 @@ export class SegmentCopy {
   #aborted: ReadonlyMap<number, AbortedTxn> = new Map();
   #nextOffset: number;
   #leaderEpoch = -1;
+  /** The first `bytes` of the first input stay as they are, and are not copied yet. */
+  #deferred: { readonly segment: Segment; bytes: number } | undefined;
   /** True when the copy differs from the input. */
   changed = false;
 
@@ -78,20 +82,37 @@ export class SegmentCopy {
 
   /** Copies `segment`. `isLast` marks the last input. Rejects with CorruptLogError, DiskError, CleaningAborted. */
   async add(segment: Segment, isLast: boolean): Promise<void> {
+    await this.#copyDeferred();
+    if (segment.baseOffset === this.#output.baseOffset) this.#deferred = { segment, bytes: 0 };
     this.#aborted = new Map(segment.transactions.entries.map((one) => [one.lastOffset, one]));
     for await (const batch of batchesIn(segment, this.#pass)) {
       const ends = isLast && batch.position + batch.length === segment.size;
       const copy = await opening(segment, batch, () => this.#copyOf(batch, ends));
       if (copy === undefined) this.changed = true;
-      else await this.#put(copy);
+      if (this.changed && this.#deferred !== undefined) await this.#copyDeferred();
+      if (this.#deferred !== undefined) {
+        this.#deferred.bytes += batch.length;
+        this.#nextOffset = batchLastOffset(batch.bytes, batch.start) + 1;
+      } else if (copy !== undefined) await this.#put(copy);
+    }
+  }
+
+  async #copyDeferred(): Promise<void> {
+    const deferred = this.#deferred;
+    this.#deferred = undefined;
+    if (deferred === undefined || deferred.bytes === 0) return;
+    for await (const batch of batchesIn(deferred.segment, this.#pass)) {
+      if (batch.position >= deferred.bytes) return;
+      await this.#put(this.#asItIs(batch));
     }
   }
 
   /** Writes the remaining batches. Fills a gap up to `nextOffset`, the start of the next segment. */
-  finish(nextOffset: number): void {
+  async finish(nextOffset: number): Promise<void> {
     const missing = nextOffset - this.#nextOffset;
     if (missing > 0 && missing <= 2 ** 31) {
       this.changed = true;
+      await this.#copyDeferred();
       this.#gather(this.#withCrc(gapBatch(this.#nextOffset, nextOffset, this.#leaderEpoch)));
     }
     this.#write();

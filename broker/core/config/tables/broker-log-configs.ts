@@ -69,7 +69,8 @@ export const brokerLogConfigDefinitions = [
     default: '134217728',
     importance: 'medium',
     scope: 'cluster-wide',
-    documentation: 'Memory for the keys of one compaction pass.',
+    documentation:
+      'Memory for the keys of one compaction pass. Unless you set it, a pass uses at most an eighth of the memory limit.',
   },
   {
     name: 'log.cleaner.io.buffer.load.factor',
