@@ -175,7 +175,7 @@ export interface StorageLimits {
   readonly checkpointBytes: number;
   /** Used share of the write-ahead log that also triggers a checkpoint: small groups occupy whole blocks there. */
   readonly walShareMax: number;
-  /** Memory for the indexes of sealed segments. */
+  /** Memory for the indexes of all segments: cached pages of their files, and unwritten entries. */
   readonly indexBytesMax: number;
   /** Partitions in all fetch sessions together, about 300 bytes each. */
   readonly fetchSessionPartitionsMax: number;

@@ -69,7 +69,6 @@ export class BackgroundWork {
     const { timers } = ports;
     this.#options = options;
     this.housekeeping = new Housekeeping(storage.store, storage.checkpointer, {
-      indexBytesMax: limits.indexBytesMax,
       checkpointBytes: limits.checkpointBytes,
       walShareMax: limits.walShareMax,
       producerIdExpirationMs: () => config().producerIdExpirationMs,

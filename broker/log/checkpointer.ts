@@ -57,6 +57,7 @@ interface Mark {
   readonly firstTimestamp: number;
   readonly epochs: RecoveryPoint['epochs'];
   readonly aborted: NonNullable<RecoveryPoint['aborted']>;
+  readonly indexed?: RecoveryPoint['indexed'];
   readonly walGroup: number;
   /** A batch that is not durable may have a truncation after `walGroup`. */
   readonly syncedOffset: number;
@@ -182,11 +183,16 @@ export class Checkpointer {
     const segments = log.segments.slice();
     for (const segment of segments) {
       if (log.closed) return;
-      // The file of its aborted transactions may be new.
-      if (segment.transactions.isDue) log.namesDirty = true;
+      const hasNewIndexes = segment.sealed && segment.indexes.isDue;
+      // These files may be new.
+      if (segment.transactions.isDue || hasNewIndexes) log.namesDirty = true;
       await segment.sync();
-      if (segment.sealed && !log.closed) await segment.syncIndexes();
+      if (hasNewIndexes && !log.closed) await segment.indexes.sync();
     }
+    const indexed = log.closed ? undefined : await active.indexes.syncBelow(mark.offset);
+    const former = this.#points.get(stored);
+    if (indexed !== undefined && (former?.indexed === undefined || former.segment !== mark.segment))
+      log.namesDirty = true;
     if (log.closed) return;
     if (log.epochsDirty && log.hasFolder) {
       // Only for Kafka's tools and for moved folders: a start reads the epochs from our own checkpoint.
@@ -200,7 +206,7 @@ export class Checkpointer {
     }
     // After a truncation the mark may be in the middle of another batch. The next checkpoint covers the log.
     if (log.closed || log.truncations !== truncations) return;
-    this.#setRecoveryPoint(mark, snapshot);
+    this.#setRecoveryPoint({ ...mark, indexed }, snapshot);
     stored.cover.synced = cover;
   }
 

@@ -15,6 +15,11 @@ export class CorruptLogError extends Error {
   }
 }
 
+export function ignoreDamage(error: unknown): undefined {
+  if (error instanceof CorruptLogError) return undefined;
+  throw error;
+}
+
 /** Durable bytes of a partition are damaged. Its files stay unchanged, and it is not served. */
 export class DamagedLogError extends Error {
   override readonly name = 'DamagedLogError';

@@ -1,5 +1,5 @@
-// Periodic maintenance of a disk's logs: checkpoints before the write-ahead log is full, retention, deletion of files, eviction of
-// indexes, expiry of producers. Each task is a plain method; the host schedules them.
+// Periodic maintenance of a disk's logs: checkpoints before the write-ahead log is full, retention, deletion of files,
+// expiry of producers. Each task is a plain method; the host schedules them.
 
 import type { Offset } from '../../common/base/brand.ts';
 import { DiskError, isNoSpace } from '../../common/port/disk.ts';
@@ -10,13 +10,10 @@ import type { LogStore } from './log-store.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { expiredSegments, type RetentionFacts } from './retention.ts';
 import { sealedSegments } from './segment/sealed-segments.ts';
-import type { Segment } from './segment/segment.ts';
 import { boundFirstTimestamp, retentionTime } from './segment/segment-age.ts';
 import type { StoredPartition } from './stored-partition.ts';
 
 export interface HousekeepingLimits {
-  /** Memory for the indexes of sealed segments. */
-  readonly indexBytesMax: number;
   /** Bytes written since the last checkpoint that trigger the next one. */
   readonly checkpointBytes: number;
   /** Used share of the write-ahead log that triggers a checkpoint. */
@@ -136,7 +133,6 @@ export class Housekeeping {
       this.#store.onWriteFailure(error);
     }
     await this.#store.runDeletions();
-    this.#evictIndexes();
     return count;
   }
 
@@ -153,22 +149,15 @@ export class Housekeeping {
 
   /** Returns false if the log is closed. */
   async #prepare(log: PartitionLog, limit: Offset): Promise<boolean> {
-    const { clock } = this.#store.context;
+    const { clock, budget } = this.#store.context;
+    if (budget.isSpent()) await budget.nextSlice();
     if (!log.closed) await this.#learnTimes(log, clock.wall());
     if (log.closed) return false;
-    if (this.#rollsByAge(log, clock.wall(), limit) || rollsBySize(log)) this.#rollIfThereIsSpace(log);
-    return true;
-  }
-
-  /** A roll writes index files. On a full disk, retention must go on without it: only the deletion of older segments makes room. */
-  #rollIfThereIsSpace(log: PartitionLog): void {
-    this.#store.endOfTurn();
-    try {
+    if (this.#rollsByAge(log, clock.wall(), limit) || rollsBySize(log)) {
+      this.#store.endOfTurn();
       log.roll();
-    } catch (error) {
-      if (!isNoSpace(error)) throw error;
-      this.#store.onWriteFailure(error);
     }
+    return true;
   }
 
   /** Deletes the segments below the log start offset soon. */
@@ -230,29 +219,23 @@ export class Housekeeping {
     return count;
   }
 
-  /** Loads the indexes of segments from an earlier run, to learn their newest timestamp. */
+  /** Finds the newest timestamp of each segment from an earlier run, in its last index entries. */
   async #learnTimes(log: PartitionLog, now: number): Promise<void> {
     boundFirstTimestamp(log.active, now);
     // The active segment is read only when its first record has expired; otherwise not all of its records can have.
     const isOld = isExpired(log, log.active.firstTimestamp, now);
     for (const segment of isOld ? log.segments.slice() : log.segments.slice(0, -1)) {
-      if (segment.knownMaxTimestamp !== undefined && (segment.sealed || segment === log.active)) continue;
-      if (!(await this.#hasIndexes(log, segment))) continue;
-      if (log.closed) return;
-      if (!segment.sealed && segment !== log.active) segment.seal();
-    }
-  }
-
-  /** Returns false for a segment with damaged bytes. Its timestamps are unknown, so it is kept, and the disk stays online. */
-  async #hasIndexes(log: PartitionLog, segment: Segment): Promise<boolean> {
-    try {
-      await segment.timedIndexes(log.config.indexIntervalBytes);
-      return true;
-    } catch (error) {
-      if (!(error instanceof CorruptLogError)) throw error;
-      if (log.quarantine(error))
-        this.#store.context.logger.error('log is damaged', { log: log.name, reason: error.message });
-      return false;
+      if (segment.knownMaxTimestamp !== undefined || log.closed) continue;
+      try {
+        await segment.indexes.complete();
+        // Thousands of old segments must not push the active ones out of the pool.
+        if (segment.sealed && !segment.removed) log.context.files.drop(segment.logPath);
+      } catch (error) {
+        // Its timestamps stay unknown, so it is kept, and the disk stays online.
+        if (!(error instanceof CorruptLogError)) throw error;
+        if (log.quarantine(error))
+          this.#store.context.logger.error('log is damaged', { log: log.name, reason: error.message });
+      }
     }
   }
 
@@ -263,16 +246,6 @@ export class Housekeeping {
     const newest = retentionTime(active, log.config);
     const expired = newest !== undefined && isExpired(log, newest, now);
     return expired || (log.logStartOffset >= log.writtenOffset && log.logStartOffset > active.baseOffset);
-  }
-
-  #evictIndexes(): void {
-    let bytes = 0;
-    for (const { log } of this.#store.partitions())
-      for (const segment of log.segments) {
-        if (!segment.sealed) continue;
-        bytes += segment.indexBytes;
-        if (bytes > this.#limits.indexBytesMax) segment.evictIndexes();
-      }
   }
 }
 

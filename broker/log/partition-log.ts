@@ -34,7 +34,6 @@ import { Segment, type SegmentContext } from './segment/segment.ts';
 import { activeAge, boundFirstTimes, expiresTooEarly } from './segment/segment-age.ts';
 import { type TailCache, TailRanges, type TailSlice } from './read/tail-cache.ts';
 import type { RemoteLog } from './read/read-result.ts';
-import type { MaxTimestamp } from './segment/segment-indexes.ts';
 
 export interface PartitionLogOptions {
   readonly topic: string;
@@ -116,6 +115,7 @@ export class PartitionLog {
     this.topicId = options.topicId;
     this.config = options.config;
     this.context = options.context;
+    this.context.log = this;
     this.#crc32c = options.crc32c;
     this.#tailCache = options.tail;
     this.tail = new TailRanges(options.tail);
@@ -341,8 +341,7 @@ export class PartitionLog {
   #roll(baseOffset: Offset): Segment {
     const old = this.active;
     assert(baseOffset >= old.nextOffset, 'segments do not overlap');
-    if (old.isLoaded) old.seal();
-    else old.removeIndexes();
+    old.seal();
     this.namesDirty = true;
     const segment = new Segment(this.context, baseOffset, 0, baseOffset);
     this.#segments.push(segment);
@@ -470,11 +469,11 @@ export class PartitionLog {
   }
 
   /** Truncates segment `index` at `position`, and removes all later segments. The log then ends at `offset`. */
-  truncateAt(index: number, position: number, offset: Offset, newest?: MaxTimestamp): string[] {
+  truncateAt(index: number, position: number, offset: Offset): string[] {
     assert(index >= 0 && index < this.#segments.length, 'the truncated segment is in the log');
     assert(offset <= this.logEndOffset, 'a truncation does not extend the log');
     const dropped = this.#segments.splice(index + 1);
-    this.#segments[index]!.truncate(position, offset, newest);
+    this.#segments[index]!.truncate(position, offset);
     this.#setEnd(offset);
     return dropped.flatMap((segment) => segment.markDeleted());
   }

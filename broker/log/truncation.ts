@@ -5,36 +5,29 @@ import { applyToProducers } from '../core/partition/batch-producers.ts';
 import { batchBaseOffset, batchLastOffset } from '../../common/protocol/record-batch.ts';
 import { CorruptLogError } from './corrupt-log.ts';
 import type { PartitionLog } from './partition-log.ts';
-import { batchesOf } from './segment/segment-batches.ts';
-import { indexedTimestamp, type Segment } from './segment/segment.ts';
+import { batchesFrom } from './segment/segment-batches.ts';
+import type { Segment } from './segment/segment.ts';
 import { fileNames, newestSnapshot, removeSnapshots } from './files/snapshot-files.ts';
 import type { EpochStart } from '../../common/base/leader-epochs.ts';
 import { producersBefore } from '../core/partition/earlier-producers.ts';
 import type { ProducerEntry } from '../core/partition/producer-state.ts';
 import { createLocalStart, removeLocalStarts } from './files/local-start-file.ts';
-import { type MaxTimestamp, noTimestamp } from './segment/segment-indexes.ts';
 
 /** The end of a batch, or the start of a segment. */
 interface Place {
   readonly segment: Segment;
   readonly position: number;
   readonly offset: number;
-  /** The newest timestamp of the batches that were read to find this place. */
-  readonly newest: MaxTimestamp;
 }
 
 /** Finds the end of the last batch before `offset` in `segment`. */
 async function placeIn(log: PartitionLog, segment: Segment, offset: Offset): Promise<Place> {
-  let place = { segment, position: 0, offset: Math.min(segment.baseOffset, offset), newest: noTimestamp };
+  let place = { segment, position: 0, offset: Math.min(segment.baseOffset, offset) };
   if (segment.size === 0 || offset <= segment.baseOffset) return place;
-  if (segment.sealed) segment.loadStored();
-  const near = segment.positionNear(offset - 1) ?? 0;
-  for await (const { bytes, start, length, position } of batchesOf(log, segment, near)) {
+  for await (const { bytes, start, length, position } of batchesFrom(log, segment, offset - 1)) {
     const nextOffset = batchLastOffset(bytes, start) + 1;
     if (nextOffset > offset) break;
-    const timestamp = indexedTimestamp(bytes, start);
-    const newest = timestamp > place.newest.timestamp ? { timestamp, offset: nextOffset - 1 } : place.newest;
-    place = { segment, position: position + length, offset: nextOffset, newest };
+    place = { segment, position: position + length, offset: nextOffset };
     // The next batch is removed, so it may be damaged.
     if (nextOffset === offset) break;
   }
@@ -69,13 +62,6 @@ export interface TruncationPlan {
 /** Plans a truncation at `offset`. Rejects with DiskError and CorruptLogError. */
 export async function planTruncation(log: PartitionLog, offset: Offset): Promise<TruncationPlan> {
   if (offset >= log.logEndOffset) return { end: log.logEndOffset };
-  try {
-    // After a crash, the last segment has no indexes. Each step of the truncation would read all of it.
-    await log.segments[log.segmentIndexFor(offset)]!.indexes(log.config.indexIntervalBytes);
-  } catch (error) {
-    // The truncation may remove the damaged batch.
-    if (!(error instanceof CorruptLogError)) throw error;
-  }
   if (log.closed) return { end: offset };
   const place = await placeOf(log, offset);
   return { end: endAfter(log, offset, place), place };
@@ -107,7 +93,7 @@ export async function truncateLog(
   onTruncated(
     end > place.offset || end < log.segments[0]!.baseOffset
       ? log.truncateFullyTo(end)
-      : log.truncateAt(log.segments.indexOf(place.segment), place.position, end, place.newest),
+      : log.truncateAt(log.segments.indexOf(place.segment), place.position, end),
   );
 }
 
@@ -163,7 +149,7 @@ export async function continueProducers(log: PartitionLog, from: number): Promis
   const { producers } = log;
   for (const segment of log.segments.slice(log.segmentIndexFor(from))) {
     if (segment.size === 0 || segment.removed) continue;
-    for await (const { bytes, start } of batchesOf(log, segment, segment.positionNear(from) ?? 0))
+    for await (const { bytes, start } of batchesFrom(log, segment, from))
       if (batchBaseOffset(bytes, start) >= from) applyToProducers(producers, bytes, start);
   }
   producers.keep();

@@ -12,6 +12,7 @@ import {
   type DiskErrorCode,
   type DiskFile,
   type DiskSpace,
+  type FileStatus,
   type OpenMode,
   type ReadListener,
 } from '../../common/port/disk.ts';
@@ -197,6 +198,10 @@ export class MeasuredDisk implements Disk {
 
   exists(path: string): boolean {
     return this.#disk.exists(path);
+  }
+
+  stat(path: string): FileStatus {
+    return this.#measures.run(() => this.#disk.stat(path));
   }
 
   list(directory: string): DirectoryEntry[] {

@@ -13,6 +13,7 @@ import {
   DiskError,
   type DiskFile,
   type DiskSpace,
+  type FileStatus,
   type OpenMode,
 } from '../../common/port/disk.ts';
 import type { Logger } from '../../common/port/logger.ts';
@@ -62,6 +63,10 @@ export const nodeDisk: Disk = {
   open: (path: string, mode: OpenMode): DiskFile => new NodeDiskFile(path, mode),
   preallocate,
   exists: (path: string): boolean => fs.existsSync(path),
+  stat(path: string): FileStatus {
+    const { size, mtimeMs } = withDiskErrors(path, () => fs.statSync(path));
+    return { size, modifiedMs: mtimeMs };
+  },
   list(directory: string): DirectoryEntry[] {
     return withDiskErrors(directory, () => fs.readdirSync(directory, { withFileTypes: true }))
       .map((entry) => ({ name: entry.name, directory: entry.isDirectory() }))

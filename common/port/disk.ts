@@ -65,6 +65,12 @@ export interface DiskFile {
   close(): void;
 }
 
+/** As the methods of `DiskFile`. */
+export interface FileStatus {
+  readonly size: number;
+  readonly modifiedMs: number;
+}
+
 export interface DirectoryEntry {
   readonly name: string;
   readonly directory: boolean;
@@ -94,6 +100,8 @@ export interface Disk {
   /** Opens `path` with exactly `size` bytes. All bytes and the directory entry are durable. A new file is filled with zeros. */
   preallocate(path: string, size: number): Promise<DiskFile>;
   exists(path: string): boolean;
+  /** Describes a file without opening it. */
+  stat(path: string): FileStatus;
   list(directory: string): DirectoryEntry[];
   /** Reads a small file completely. */
   readFile(path: string): Uint8Array;

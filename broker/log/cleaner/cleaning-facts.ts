@@ -32,12 +32,11 @@ export function cleaningFacts(
 
 /** Looks up the timestamps that the configured lags need. Rejects with CorruptLogError, DiskError. */
 export async function learnTimes(log: PartitionLog, now: number): Promise<void> {
-  const { minCompactionLagMs, maxCompactionLagMs, indexIntervalBytes } = log.config;
+  const { minCompactionLagMs, maxCompactionLagMs } = log.config;
   for (const segment of log.segments.slice(0, -1)) {
     if (log.closed) return;
     if (segment.removed || segment.baseOffset < log.cleanedOffset) continue;
-    if (minCompactionLagMs > 0 && segment.knownMaxTimestamp === undefined)
-      await segment.timedIndexes(indexIntervalBytes);
+    if (minCompactionLagMs > 0 && segment.knownMaxTimestamp === undefined) await segment.indexes.complete();
     if (maxCompactionLagMs < noLagMs && segment.firstTimestamp < 0 && !log.closed)
       await learnFirstTimestamp(segment, log);
     if (!segment.removed && !log.closed) boundFirstTimestamp(segment, now);

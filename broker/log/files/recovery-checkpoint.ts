@@ -7,6 +7,7 @@
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { Disk } from '../../../common/port/disk.ts';
+import type { IndexMark } from '../segment/segment-indexes.ts';
 import { readFileIfAny, replaceFile } from './atomic-file.ts';
 
 export const recoveryCheckpointName = 'caudal-recovery-checkpoint';
@@ -41,6 +42,8 @@ export interface RecoveryPoint {
   readonly epochs: readonly (readonly [epoch: number, startOffset: number])[];
   /** Base offsets of the segments with aborted transactions, and the checksum of each list. Missing if there are none. */
   readonly aborted?: readonly (readonly [segment: number, checksum: number])[];
+  /** The durable index entries of `segment`. Missing if there are none. */
+  readonly indexed?: IndexMark | undefined;
 }
 
 const encoder = new TextEncoder();

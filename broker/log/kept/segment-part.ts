@@ -8,8 +8,9 @@ import {
 } from '../../../common/protocol/record-batch.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { batchesOf } from '../segment/segment-batches.ts';
-import { indexedTimestamp, type Segment } from '../segment/segment.ts';
+import { batchesFrom } from '../segment/segment-batches.ts';
+import { indexedTimestamp } from '../segment/batch-headers.ts';
+import type { Segment } from '../segment/segment.ts';
 
 export interface SegmentPart {
   readonly segment: Segment;
@@ -44,11 +45,7 @@ async function startOf(
   wanted: WantedPart,
 ): Promise<PartStart | undefined> {
   try {
-    for await (const { bytes, start, position } of batchesOf(
-      log,
-      segment,
-      segment.positionNear(wanted.from) ?? 0,
-    )) {
+    for await (const { bytes, start, position } of batchesFrom(log, segment, wanted.from)) {
       const batchesStart = batchBaseOffset(bytes, start);
       const startOffset = Math.max(wanted.from, batchesStart);
       if (startOffset >= wanted.end) break;
@@ -75,13 +72,10 @@ async function endOf(
 ): Promise<Pick<SegmentPart, 'to' | 'batchesEnd' | 'maxTimestamp'>> {
   const { size, nextOffset } = segment;
   let batchesEnd = end;
-  let maxTimestamp = segment.timeIndex?.lookupBefore(end - segment.baseOffset)?.timestamp ?? -1;
   try {
-    for await (const { bytes, start, position } of batchesOf(
-      log,
-      segment,
-      segment.positionNear(end - 1) ?? 0,
-    )) {
+    let maxTimestamp = (await segment.indexes.timeBelow('offset', end))?.value ?? -1;
+    if (segment.removed) return { to: size, batchesEnd, maxTimestamp };
+    for await (const { bytes, start, position } of batchesFrom(log, segment, end - 1)) {
       if (batchBaseOffset(bytes, start) >= end) return { to: position, batchesEnd, maxTimestamp };
       batchesEnd = Math.max(end, batchLastOffset(bytes, start) + 1);
       maxTimestamp = Math.max(maxTimestamp, indexedTimestamp(bytes, start));
@@ -99,11 +93,6 @@ async function partIn(
   wanted: WantedPart,
 ): Promise<SegmentPart | undefined> {
   if (segment.size === 0) return undefined;
-  try {
-    await segment.indexes(log.config.indexIntervalBytes);
-  } catch (error) {
-    if (!(error instanceof CorruptLogError)) throw error;
-  }
   // The file pool would create the file of a removed segment again.
   const start = segment.removed ? undefined : await startOf(log, segment, wanted);
   if (start === undefined || segment.removed) return undefined;

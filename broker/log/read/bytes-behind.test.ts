@@ -1,4 +1,4 @@
-// `bytesFrom` estimates the unread bytes of a reader from memory alone: exact in the tail, from the index before it, undefined
+// `bytesFrom` estimates the unread bytes of a reader from memory alone: exact in the tail, from the index before it, interpolated
 // where no index is loaded. `dataEnd` ignores transaction markers at the end of the log.
 
 import assert from 'node:assert/strict';
@@ -33,12 +33,12 @@ test('bytesFrom uses the index before the tail and never returns too few bytes',
   }
 });
 
-test('bytesFrom knows only the start of a segment whose index is not in memory', () => {
+test('bytesFrom interpolates in a segment whose index is not in memory', () => {
   const fixture = new LogFixture({ segmentBytes: one * 10 });
   for (let at = 0; at < 20; at++) fixture.append(timedBatch([at]));
   fixture.log.tail.clear();
-  fixture.log.segments[0]!.evictIndexes();
-  assert.equal(bytesFrom(fixture.log, 3), undefined);
+  fixture.evictIndexes();
+  assert.equal(bytesFrom(fixture.log, 3), 17 * one);
   assert.equal(bytesFrom(fixture.log, 0), 20 * one);
   assert.equal(bytesFrom(fixture.log, 12), 8 * one);
 });

@@ -8,14 +8,30 @@ import {
   isControlBatch,
 } from '../../../common/protocol/record-batch.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import { hasEnded } from '../segment/index-file.ts';
+import type { Segment } from '../segment/segment.ts';
+
+function positionNear({ baseOffset, nextOffset, size, indexes }: Segment, offset: number): number {
+  if (offset <= baseOffset) return 0;
+  if (offset >= nextOffset) return size;
+  const search = indexes.estimate('offsets', offset + 1);
+  const below = search?.below ?? { offset: baseOffset, value: 0 };
+  const above = search?.above ?? { offset: nextOffset, value: size };
+  const share = search && hasEnded(search) ? 0 : (offset - below.offset) / (above.offset - below.offset);
+  return Math.min(size, below.value + Math.floor(share * (above.value - below.value)));
+}
 
 /**
  * Bytes of the log, starting with the batch that holds the record at `offset`. Exact near the end of the log. Before that it comes
  * from the offset index, and may be too large by `index.interval.bytes` and one batch. The part of an object is estimated by its
- * offsets. Undefined while the index is not in memory, or the objects are not listed.
+ * offsets, and so is that of a segment while its index page is not in memory. Undefined while the objects
+ * are not listed.
  */
 export function bytesFrom(log: PartitionLog, offset: number): number | undefined {
-  return inTail(log, offset) ?? (log.isRemote(offset) ? withObjects(log, offset) : inSegments(log, offset));
+  return (
+    inTail(log, offset) ??
+    (log.isRemote(offset) ? withObjects(log, offset) : bytesBetween(log, offset, Infinity))
+  );
 }
 
 function withObjects(log: PartitionLog, offset: number): number | undefined {
@@ -29,13 +45,7 @@ export function bytesBetween(log: PartitionLog, from: number, end: number): numb
   let bytes = 0;
   for (let at = log.segmentIndexFor(from); (log.segments[at]?.baseOffset ?? Infinity) < end; at++) {
     const segment = log.segments[at]!;
-    const { baseOffset, nextOffset, size } = segment;
-    const positionOf = (offset: number): number =>
-      offset >= nextOffset
-        ? size
-        : (segment.positionNear(offset) ??
-          Math.floor((size * (offset - baseOffset)) / (nextOffset - baseOffset)));
-    bytes += positionOf(end) - positionOf(from);
+    bytes += Math.max(0, positionNear(segment, end) - positionNear(segment, from));
   }
   return bytes;
 }
@@ -51,16 +61,6 @@ function inTail(log: PartitionLog, offset: number): number | undefined {
   let count = first.end - at;
   for (let next = index + 1, run = tail.at(next); run !== undefined; run = tail.at(++next))
     count += run.end - run.start;
-  return count;
-}
-
-function inSegments(log: PartitionLog, offset: number): number | undefined {
-  const { segments } = log;
-  const index = log.segmentIndexFor(offset);
-  const position = segments[index]!.positionNear(offset);
-  if (position === undefined) return undefined;
-  let count = -position;
-  for (let at = index; at < segments.length; at++) count += segments[at]!.size;
   return count;
 }
 

@@ -5,7 +5,7 @@ import { releaseChunks } from '../../../common/base/chunk.ts';
 import { batchBaseOffset, batchBytes, isControlBatch } from '../../../common/protocol/record-batch.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { batchesOf } from '../segment/segment-batches.ts';
+import { batchesFrom } from '../segment/segment-batches.ts';
 import { nextOffsetOf } from './log-reader.ts';
 import { noBucket } from './read-result.ts';
 
@@ -34,7 +34,7 @@ async function passSegment(log: PartitionLog, offset: number): Promise<number | 
   const next = log.segments[index + 1]?.baseOffset ?? Infinity;
   if (segment.size === 0) return next;
   try {
-    for await (const { bytes, start } of batchesOf(log, segment, segment.positionNear(offset) ?? 0))
+    for await (const { bytes, start } of batchesFrom(log, segment, offset))
       if (log.closed || (isControlBatch(bytes, start) && batchBaseOffset(bytes, start) >= offset))
         return undefined;
   } catch (error) {

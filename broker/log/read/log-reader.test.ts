@@ -105,7 +105,7 @@ test('a read returns nothing and creates no file when retention deletes the segm
   const { fixture } = sixBatches({ segmentBytes: 200 });
   const first = fixture.log.segments[0]!;
   const path = first.logPath;
-  first.evictIndexes();
+  fixture.evictIndexes();
   const reading = fixture.cold({ offset: 0 });
   fixture.log.dropSegments(1);
   assert.equal((await reading).bytes, 0);
@@ -180,7 +180,7 @@ test('a read passes a real gap after a batch that is larger than the read size',
   // The second batch moves from offset 1 to 5.
   fixture.flip(0, length + 7, 2);
   fixture.log.active.nextOffset = 6;
-  await fixture.log.active.rebuildIndexes(0);
+  fixture.log.active.indexes.reset('none');
   const read = await fixture.cold({ offset: 1, limitOffset: 6, maxBytes: 1 });
   assert.equal(read.bytes, fixture.log.size - length);
 });

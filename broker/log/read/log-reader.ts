@@ -21,7 +21,8 @@ import {
 import { CorruptLogError } from '../corrupt-log.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { areIntact } from '../segment/batch-scan.ts';
+import { areIntact, type ScanOptions } from '../segment/batch-scan.ts';
+import type { IndexEntry } from '../segment/index-file.ts';
 import type { Segment } from '../segment/segment.ts';
 import { type FilePlace, overlapping, type ReadRange, type ReadResult } from './read-result.ts';
 
@@ -200,20 +201,41 @@ function checksumError(segment: Segment, position: number, bytes: Uint8Array): C
   return new CorruptLogError(segment.logPath, position, reason);
 }
 
+/** True if `bytes` begin with a batch at which a reader of `entry` may begin. */
+const fitsEntry = (bytes: Uint8Array, have: number, entry: IndexEntry): boolean =>
+  isBatch(bytes, 0, have) && batchBaseOffset(bytes, 0) <= entry.offset;
+
+/**
+ * A damaged header can hide the requested batch. So a gap at `offset` is real only if the batches before
+ * position `to` are intact. Resolves to the error if they are not.
+ */
+async function gapError(
+  segment: Segment,
+  offset: number,
+  { file, to, crc32c }: Required<Pick<ScanOptions, 'file' | 'to' | 'crc32c'>>,
+): Promise<CorruptLogError | undefined> {
+  const from = (await segment.indexes.entryAt(offset - 1))?.value ?? 0;
+  if (segment.removed || (await areIntact({ file, from, to, crc32c }))) return undefined;
+  return new CorruptLogError(segment.logPath, from, 'offsets descend, or a checksum does not match');
+}
+
+/** The first attempt compares the index entry with the bytes that it reads anyway. */
 async function readSegment(
   segment: Segment,
   log: PartitionLog,
   range: ReadRange,
-  dependencies: ColdReadDependencies,
+  dependencies: ColdReadDependencies & { readonly checksEntry?: true },
 ): Promise<ReadResult | undefined> {
-  const { pool, crc32c, budget } = dependencies;
-  const indexes = await segment.indexes(log.config.indexIntervalBytes);
+  const { pool, crc32c, budget, checksEntry = false } = dependencies;
+  const { truncations, indexes } = segment;
+  const entry = await (checksEntry ? indexes.entryAt(range.offset) : indexes.uncheckedEntryAt(range.offset));
   // Deleted concurrently: the file was renamed.
   if (segment.removed || log.closed) return undefined;
-  let position = indexes.offsets.lookup(Math.max(0, range.offset - segment.baseOffset));
-  const before = indexes.offsets.lookup(range.offset - 1 - segment.baseOffset);
+  const again = (): Promise<ReadResult | undefined> =>
+    readSegment(segment, log, range, { ...dependencies, checksEntry: true });
+  let position = entry?.value ?? 0;
+  if (entry !== undefined && position >= segment.size) return again();
   let want = Math.max(Math.min(range.maxBytes, readBytesMax), readBytesMin);
-  const { truncations } = segment;
   const lease = log.context.files.lease(segment.logPath);
   try {
     while (position < segment.size) {
@@ -224,7 +246,9 @@ async function readSegment(
         const have = await lease.file.read(chunk.bytes.subarray(0, size), position);
         if (have >= longReadBytesMin && budget?.isSpent() === true) await budget.nextSlice();
         // The bytes may be from before the truncation, and would then look damaged.
-        if (segment.truncations !== truncations) return await readSegment(segment, log, range, dependencies);
+        if (segment.truncations !== truncations) return await again();
+        if (!checksEntry && position === entry?.value && !fitsEntry(chunk.bytes, have, entry))
+          return await again();
         const room = segment.size - position;
         const sound = soundEnd(chunk.bytes, have, segment, room);
         const selected = selectBatches(chunk.bytes, 0, sound, range);
@@ -232,20 +256,14 @@ async function readSegment(
         const end = confirmedEnd(chunk.bytes.subarray(0, have), span.end, range.offset, room);
         const afterSkipped = span.start === room ? segment.nextOffset : range.offset;
         const firstOffset = end > span.start ? batchBaseOffset(chunk.bytes, span.start) : afterSkipped;
-        // A damaged header can hide the requested batch. So a gap is real only if the batches before it are intact.
         if (firstOffset > range.offset) {
-          const isReal =
-            position === before && span.start <= have
-              ? verified(chunk.bytes, { start: 0, end: span.start }, crc32c).end === span.start
-              : await areIntact({ file: lease.file, from: before, to: position + span.start, crc32c });
-          if (segment.truncations !== truncations)
-            return await readSegment(segment, log, range, dependencies);
-          if (!isReal)
-            throw new CorruptLogError(
-              segment.logPath,
-              before,
-              'offsets descend, or a checksum does not match',
-            );
+          const error = await gapError(segment, range.offset, {
+            file: lease.file,
+            to: position + span.start,
+            crc32c,
+          });
+          if (segment.truncations !== truncations || segment.removed) return await again();
+          if (error !== undefined) throw error;
         }
         if (end > span.start) {
           keep = true;

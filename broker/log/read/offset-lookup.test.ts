@@ -68,7 +68,7 @@ test('random logs give the same offsets as a scan of all records', async () => {
       records.push(...times);
       fixture.append(timedBatch(times));
     }
-    if (prng.chance(0.5)) for (const segment of fixture.log.segments) segment.evictIndexes();
+    if (prng.chance(0.5)) fixture.evictIndexes();
     const start = prng.chance(0.5) ? 0 : prng.below(records.length);
     fixture.startAt(start);
     for (let time = 0; time <= 61; time += 3) {
@@ -96,10 +96,10 @@ test('rebuilds missing indexes, and rejects with CorruptLogError when the log is
   const fixture = new LogFixture({ segmentBytes: 300 });
   for (const time of [10, 20, 30, 40]) fixture.append(timedBatch([time]));
   const [first] = fixture.log.segments;
-  first!.evictIndexes();
-  first!.removeIndexes();
+  fixture.evictIndexes();
+  first!.indexes.removeFiles();
   assert.equal((await offsetForTimestamp(targetOf(fixture), 15))?.offset, 1);
-  first!.evictIndexes();
+  fixture.evictIndexes();
   fixture.flip(0, 16, 1);
   await assert.rejects(offsetForTimestamp(targetOf(fixture), 15), CorruptLogError);
 });

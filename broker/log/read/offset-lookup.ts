@@ -14,7 +14,9 @@ import { decodeRecords, exactTimestamp, type KafkaRecord } from '../../../common
 import { type Compression, DecompressionError } from '../../../common/port/compression.ts';
 import { type BatchSlice, decompressedPayload, requestBytesMax } from '../batch/decompressed-payload.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { batchesOf } from '../segment/segment-batches.ts';
+import { indexedTimestamp } from '../segment/batch-headers.ts';
+import type { ScannedBatch } from '../segment/batch-scan.ts';
+import { batchesFrom } from '../segment/segment-batches.ts';
 import type { Segment } from '../segment/segment.ts';
 
 export interface TimestampedOffset {
@@ -48,7 +50,7 @@ async function inSegments<T>(
     const found = segment.size === 0 ? undefined : await visit(segment);
     if (segment.removed) continue;
     if (found !== undefined) return found;
-    const next = log.segments[log.segments.indexOf(segment) + 1];
+    const next = log.segments[log.segmentIndexFor(segment.baseOffset) + 1];
     if (next === undefined) return undefined;
     from = next.baseOffset;
   }
@@ -73,15 +75,26 @@ export async function timesOf(
   }
 }
 
-/** Returns the first visible record at or after `timestamp`, searching from the batch at `position`. */
+/** Yields the batches of `segment`, without most of those that are deleted or before `timestamp`. */
+async function* batchesSince(
+  log: PartitionLog,
+  segment: Segment,
+  timestamp: number,
+): AsyncGenerator<ScannedBatch> {
+  await segment.indexes.complete();
+  if ((segment.knownMaxTimestamp ?? Infinity) < timestamp) return;
+  const older = await segment.indexes.timeBelow('value', timestamp);
+  if (!segment.removed) yield* batchesFrom(log, segment, Math.max(older?.offset ?? 0, log.logStartOffset));
+}
+
+/** Returns the first visible record at or after `timestamp`. */
 async function searchSegment(
   segment: Segment,
-  position: number,
   timestamp: Long,
   target: LookupTarget,
 ): Promise<TimestampedOffset | undefined> {
   const { log } = target;
-  for await (const batch of batchesOf(log, segment, position)) {
+  for await (const batch of batchesSince(log, segment, Number(timestamp))) {
     const { bytes, start } = batch;
     if (batchLastOffset(bytes, start) >= target.limitOffset) return undefined;
     if (
@@ -105,15 +118,10 @@ export function offsetForTimestamp(
   target: LookupTarget,
   exact: Long,
 ): Promise<TimestampedOffset | undefined> {
-  const { indexIntervalBytes } = target.log.config;
   const timestamp = Number(exact);
   return inSegments(target, async (segment) => {
     if ((segment.knownMaxTimestamp ?? Infinity) < timestamp) return undefined;
-    const indexes = await segment.timedIndexes(indexIntervalBytes);
-    if (segment.removed || indexes.maxTimestamp.timestamp < timestamp) return undefined;
-    const before = indexes.times.lookupBelow(timestamp);
-    const position = before === undefined ? 0 : indexes.offsets.lookup(before.relativeOffset);
-    return searchSegment(segment, position, exact, target);
+    return searchSegment(segment, exact, target);
   });
 }
 
@@ -123,7 +131,7 @@ async function newestVisible(target: LookupTarget, from: number): Promise<Long> 
   let newest: Long = -1;
   await inSegments(target, async (segment) => {
     if ((segment.knownMaxTimestamp ?? Infinity) < from) return undefined;
-    for await (const batch of batchesOf(log, segment, 0)) {
+    for await (const batch of batchesSince(log, segment, from)) {
       const { bytes, start } = batch;
       const time = batchNewestTime(bytes, start);
       const isNewer = typeof newest === 'number' ? time > newest : time >= Number(newest);
@@ -138,20 +146,37 @@ async function newestVisible(target: LookupTarget, from: number): Promise<Long> 
   return newest;
 }
 
+/** Returns the newest timestamp of the batches of `segment` that end below the limit, or -1. */
+async function newestBelowLimit({ log, limitOffset }: LookupTarget, segment: Segment): Promise<number> {
+  await segment.indexes.complete();
+  if (segment.nextOffset <= limitOffset) return segment.knownMaxTimestamp ?? -1;
+  let newest = (await segment.indexes.timeBelow('offset', limitOffset))?.value ?? -1;
+  if (segment.removed) return -1;
+  for await (const { bytes, start } of batchesFrom(log, segment, limitOffset - 1)) {
+    if (batchLastOffset(bytes, start) >= limitOffset) break;
+    newest = Math.max(newest, indexedTimestamp(bytes, start));
+  }
+  return newest;
+}
+
 /** Returns the record with the newest timestamp; of several, the first. Rejects like `offsetForTimestamp`. */
 export async function offsetOfMaxTimestamp(target: LookupTarget): Promise<TimestampedOffset | undefined> {
   const { log } = target;
   let newest = -1;
+  let newestAfterStart = 0;
   await inSegments(target, async (segment) => {
-    const indexes = await segment.timedIndexes(log.config.indexIntervalBytes);
-    newest = Math.max(newest, indexes.maxTimestamp.timestamp);
+    const own = await newestBelowLimit(target, segment);
+    newest = Math.max(newest, own);
+    if (segment.baseOffset >= log.logStartOffset) newestAfterStart = Math.max(newestAfterStart, own);
     return undefined;
   });
   if (newest < 0) return undefined;
   const exact = Number.isSafeInteger(newest) ? newest : await newestVisible(target, newest);
   const found = Number(exact) < newest ? undefined : await offsetForTimestamp(target, exact);
   if (found !== undefined || log.closed) return found;
-  // The record from the indexes is below the log start or not visible yet, so all visible records are scanned.
-  const visible = await newestVisible(target, 0);
+  // The record from the indexes is below the log start, so the rest of its segment is scanned.
+  let visible = await newestVisible(target, newestAfterStart);
+  // A header has named a time that none of its records has.
+  if (visible < newestAfterStart && newestAfterStart > 0) visible = await newestVisible(target, 0);
   return visible < 0 ? undefined : offsetForTimestamp(target, visible);
 }

@@ -11,7 +11,7 @@ import {
 import { CorruptLogError } from '../corrupt-log.ts';
 import { fileNames, newestSnapshot } from '../files/snapshot-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { batchesOf } from '../segment/segment-batches.ts';
+import { batchesFrom } from '../segment/segment-batches.ts';
 import type { Segment } from '../segment/segment.ts';
 
 export interface OpenAtOffset {
@@ -28,7 +28,7 @@ async function readSegment(
   open: Map<number, number>,
 ): Promise<void> {
   try {
-    for await (const { bytes, start } of batchesOf(log, segment, segment.positionNear(from) ?? 0)) {
+    for await (const { bytes, start } of batchesFrom(log, segment, from)) {
       const offset = batchBaseOffset(bytes, start);
       if (offset >= end || log.closed) return;
       if (offset < from || !isTransactionalBatch(bytes, start)) continue;

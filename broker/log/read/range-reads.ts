@@ -11,6 +11,7 @@ import { DiskError, type DiskFile } from '../../../common/port/disk.ts';
 import type { BatchCheck, IntactBatches, FileRange } from '../../../common/port/file-ranges.ts';
 import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import { hasEnded } from '../segment/index-file.ts';
 import type { Segment } from '../segment/segment.ts';
 import { readBytesMax } from './log-reader.ts';
 import { verifiedCopy } from './range-copy.ts';
@@ -58,22 +59,30 @@ export class RangeReads {
     this.#inTurn = inTurn;
   }
 
-  read(log: PartitionLog, range: ReadRange): RangeRead | Promise<RangeRead> {
+  read(log: PartitionLog, range: ReadRange, mayLoad = true): RangeRead | Promise<RangeRead> {
     const { port, trustMs } = this.#options;
     if (trustMs() === 0) return undefined;
     try {
       const plan = this.#plan(log, range);
       if (plan === undefined || !port.prepare()) return undefined;
+      if (plan === 'no-index') return mayLoad ? this.#readAfterIndex(log, range) : undefined;
       return this.#readAtOnce(plan) ?? this.#inTurn(() => this.#check(plan).catch(ignoreDiskError));
     } catch (error) {
       return ignoreDiskError(error);
     }
   }
 
+  /** Reads in advance use no index. Without this, a reader that has begun with them would never get a range. */
+  async #readAfterIndex(log: PartitionLog, range: ReadRange): Promise<RangeRead> {
+    const { indexes } = log.segments[log.segmentIndexFor(range.offset)]!;
+    await this.#inTurn(() => indexes.uncheckedEntryAt(range.offset).catch(ignoreDiskError));
+    return this.read(log, range, false);
+  }
+
   #plan(
     log: PartitionLog,
     { offset, limitOffset: visibleEnd, maxBytes: asked, fileRangeBelow = 0 }: ReadRange,
-  ): RangePlan | undefined {
+  ): RangePlan | 'no-index' | undefined {
     const { port, unsentMax } = this.#options;
     if (asked < port.bytesMin || this.#unsent >= unsentMax || log.closed || log.quarantined.size > 0)
       return undefined;
@@ -81,14 +90,15 @@ export class RangeReads {
     const { size, baseOffset, nextOffset, truncations } = segment;
     const limitOffset = Math.min(visibleEnd, fileRangeBelow, nextOffset);
     if (segment.removed || offset < baseOffset || offset >= limitOffset) return undefined;
-    // Reads in advance load no index. Without this, a reader that enters a segment by them would never get a range again.
-    if (segment.sealed) segment.loadStored();
-    const index = segment.offsetIndex;
-    if (index === undefined) return undefined;
+    const { offsets, isComplete } = segment.indexes;
+    const start = offsets.findCached('offset', offset + 1);
+    if (!isComplete || !hasEnded(start)) return 'no-index';
     const maxBytes = Math.min(asked, readBytesMax);
-    const from = index.lookup(offset - baseOffset);
-    const startMax = index.lookupAbove(offset - baseOffset) ?? size;
-    const endMax = Math.min(startMax + maxBytes, index.lookupAbove(limitOffset - baseOffset) ?? size);
+    const from = start.below?.value ?? 0;
+    const startMax = start.below?.offset === offset ? from : (start.above?.value ?? size);
+    // Without its page, a search gives a more distant entry. That is a valid bound too.
+    const limitMax = offsets.findCached('offset', limitOffset).above?.value ?? size;
+    const endMax = Math.min(startMax + maxBytes, limitMax, size);
     if (endMax - from < port.bytesMin) return undefined;
     // The header after the last batch confirms the offsets of that batch.
     const to = Math.min(size, endMax + batchHeaderBytes);
@@ -99,17 +109,18 @@ export class RangeReads {
   /** Returns the check that reads only headers, if the batches of the plan are trusted. Call it before their pages are read. */
   #trustedCheck({ segment, check }: RangePlan, file: DiskFile): BatchCheck | undefined {
     const { port, clock, trustMs } = this.#options;
-    const { ranges, baseOffset, offsetIndex: index } = segment;
+    const { ranges, indexes } = segment;
     const { from, offset, maxBytes } = check;
-    if (!ranges.isCached(file, port, from, check.to - from) || index === undefined) return undefined;
+    if (!ranges.isCached(file, port, from, check.to - from) || !indexes.isComplete) return undefined;
     const { to, isDense } = ranges
       .verifiedIn(file, port)
       .reach(offset, check.limitOffset, clock.monotonic() - trustMs());
     const limitOffset = Math.min(check.limitOffset, to);
-    const lastPosition = index.lookup(limitOffset - 1 - baseOffset);
+    const lastPosition = indexes.offsets.findCached('offset', limitOffset).below?.value ?? 0;
     // A reader must not get small responses only because trust ends early.
     if (limitOffset < check.limitOffset && lastPosition - from < maxBytes / 2) return undefined;
-    const skipTo = isDense ? Math.min(lastPosition, index.positionBelow(from + maxBytes)) : 0;
+    const lastInReach = indexes.offsets.findCached('value', from + maxBytes + 1).below?.value ?? 0;
+    const skipTo = isDense ? Math.min(lastPosition, lastInReach) : 0;
     return { ...check, limitOffset, isTrusted: true, skipTo };
   }
 
@@ -158,10 +169,10 @@ export class RangeReads {
     this.#seesCache ||= mustBeCached;
     if (this.#unsent >= this.#options.unsentMax) return undefined;
     const { position, length, nextOffset, records } = found;
-    assert(
-      nextOffset <= check.limitOffset && position + length <= segment.size,
-      'a range lies within its limits',
-    );
+    // A damaged index entry has pointed at a later batch.
+    if ((check.from > 0 && found.baseOffset > check.offset) || nextOffset > check.limitOffset)
+      return undefined;
+    assert(position + length <= segment.size, 'a range lies within its segment');
     const lease = log.context.files.lease(segment.logPath);
     const copy = async (): Promise<Uint8Array | undefined> => {
       const bytes = await verifiedCopy(lease.file, found, log.context.crc32c).catch(ignoreDiskError);

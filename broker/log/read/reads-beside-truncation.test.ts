@@ -8,7 +8,7 @@ import { LogFixture, timedBatch } from '../../../test/sim/log/log-fixture.ts';
 import { noCompression } from '../../../test/sim/world/no-compression.ts';
 import { batchesIn } from '../cleaner/cleaning-pass.ts';
 import { CleaningAborted, Pacer } from '../cleaner/pacer.ts';
-import { batchesOf } from '../segment/segment-batches.ts';
+import { batchesFrom } from '../segment/segment-batches.ts';
 import { truncateLog } from '../truncation.ts';
 import { nextOffsetOf, readCold } from './log-reader.ts';
 
@@ -43,7 +43,7 @@ for (const [offset, expected] of [
 test('a scan, as for a lookup by timestamp, ends where its batches were replaced', async () => {
   const { log, segment, replace } = setUp();
   let count = 0;
-  for await (const _ of batchesOf(log, segment, 0)) if (++count === 1_000) await replace();
+  for await (const _ of batchesFrom(log, segment, 0)) if (++count === 1_000) await replace();
   assert.ok(count >= 1_000 && count < 2_000, `${count} batches`);
 });
 

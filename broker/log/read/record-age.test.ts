@@ -16,7 +16,7 @@ test('returns the first timestamp of the batch when the record is in the tail', 
   );
 });
 
-test('before the tail, uses the time index, or else the newest timestamp of the segment', () => {
+test('before the tail, uses the time index, and interpolates until its page is read', async () => {
   const fixture = new LogFixture({ segmentBytes: 1 << 20, indexIntervalBytes: 0 });
   for (let time = 1; time <= 10; time++) fixture.append(timedBatch([time * 10]));
   fixture.log.roll();
@@ -27,9 +27,10 @@ test('before the tail, uses the time index, or else the newest timestamp of the 
     const written = (offset + 1) * 10;
     assert.ok(near >= written && near <= written + 10, `${near} for offset ${offset} of time ${written}`);
   }
-  const [sealed] = fixture.log.segments;
-  sealed!.evictIndexes();
-  assert.equal(timestampNear(fixture.log, 3), 100, 'the newest timestamp of the segment');
+  fixture.evictIndexes();
+  assert.equal(timestampNear(fixture.log, 3), 46);
+  await new Promise(setImmediate);
+  assert.equal(timestampNear(fixture.log, 3), 40);
 });
 
 test('returns undefined when the producer set no timestamp', () => {

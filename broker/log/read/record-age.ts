@@ -2,12 +2,13 @@
 
 import { batchBaseTimestamp, batchBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import { hasEnded, type IndexEntry } from '../segment/index-file.ts';
 
 /**
  * Returns the approximate time of a record, in milliseconds since the epoch:
  * - near the end of the log: the first timestamp of its batch
  * - before that: the largest timestamp up to the next index entry, or up to the end of its segment. The record is not newer than
- *   that.
+ *   that. While the page of that entry is not in memory, the time is interpolated between more distant ones.
  * - in the bucket: the largest timestamp of its object, or of a run of objects
  *
  * Returns undefined when none of this is in memory, or when the producer set no timestamp.
@@ -35,19 +36,21 @@ export function evenlyWrittenAt(log: PartitionLog, offset: number): number | und
   const written = writtenAt(log, offset);
   if (written === undefined || log.isRemote(offset) || inTail(log, offset) !== undefined) return written;
   const at = log.segmentIndexFor(offset);
-  const { timeIndex, baseOffset } = log.segments[at]!;
-  const next = timeIndex?.lookupAt(offset - baseOffset);
-  if (next === undefined) return written;
-  const endOfPrevious = {
-    timestamp: log.segments[at - 1]?.knownMaxTimestamp ?? -Infinity,
-    relativeOffset: -1,
-  };
-  const before = timeIndex!.lookupBelow(next.timestamp) ?? endOfPrevious;
-  const gapMs = next.timestamp - before.timestamp;
-  if (gapMs <= 0 || gapMs > evenGapMsMax) return written;
-  const laterOffsets = baseOffset + next.relativeOffset - offset;
-  return written - (gapMs * laterOffsets) / (next.relativeOffset - before.relativeOffset);
+  const search = log.segments[at]!.indexes.estimate('times', offset);
+  const before = search?.below ?? endOfPrevious(log, at);
+  if (search?.above === undefined || !hasEnded(search) || before === undefined) return written;
+  const gapMs = search.above.value - before.value;
+  return gapMs > evenGapMsMax ? written : written - msBefore(before, search.above, offset);
 }
+
+function endOfPrevious({ segments }: PartitionLog, at: number): IndexEntry | undefined {
+  const value = segments[at - 1]?.knownMaxTimestamp ?? -1;
+  return value < 0 ? undefined : { offset: segments[at]!.baseOffset - 1, value };
+}
+
+/** The time from `offset` to `next`, if the records since `before` were written evenly. */
+const msBefore = (before: IndexEntry, next: IndexEntry, offset: number): number =>
+  (Math.max(0, next.value - before.value) * (next.offset - offset)) / (next.offset - before.offset);
 
 function inTail(log: PartitionLog, offset: number): number | undefined {
   const index = log.tail.find(offset);
@@ -60,6 +63,13 @@ function inTail(log: PartitionLog, offset: number): number | undefined {
 }
 
 function inIndex(log: PartitionLog, offset: number): number | undefined {
-  const segment = log.segments[log.segmentIndexFor(offset)];
-  return segment?.timeIndex?.lookupAt(offset - segment.baseOffset)?.timestamp ?? segment?.knownMaxTimestamp;
+  const at = log.segmentIndexFor(offset);
+  const { indexes, baseOffset, firstTimestamp } = log.segments[at]!;
+  const search = indexes.estimate('times', offset);
+  if (search?.above === undefined) return indexes.maxTimestamp;
+  const first =
+    firstTimestamp < 0 ? endOfPrevious(log, at) : { offset: baseOffset - 1, value: firstTimestamp };
+  const before = search.below ?? first;
+  if (hasEnded(search) || before === undefined) return search.above.value;
+  return search.above.value - Math.floor(msBefore(before, search.above, offset));
 }

@@ -13,12 +13,10 @@ import { Prng } from '../../../common/base/prng.ts';
 import { setBatchCrc } from '../../../common/protocol/record-batch.ts';
 import { encodeBatch } from '../../../common/protocol/record.ts';
 import { FilePool } from '../segment/file-pool.ts';
-import { OffsetIndex } from '../segment/offset-index.ts';
 import { openPartition, type OpenedPartition } from './partition-recovery.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import { RecoveryReads } from './recovery-reads.ts';
 import { segmentName } from '../segment/segment.ts';
-import { TimeIndex } from '../segment/time-index.ts';
 
 const directory = '/log';
 
@@ -92,20 +90,14 @@ test('recovery ignores index files that no checkpoint covers, and so does the st
   const disk = diskWith({ 0: [0, 1, 2], 3: [] });
   const length = batchAt(0).length;
   // Index files of older content: there the third batch began one byte earlier.
-  const offsets = new OffsetIndex();
-  offsets.append(2, 2 * length - 1);
-  const times = new TimeIndex();
-  times.maybeAppend(1, 2);
+  const offsets = Uint8Array.of(0, 0, 0, 2, 0, 0, 0, 2 * length - 1);
+  const times = Buffer.from('000000000000000100000002', 'hex');
   const path = `${directory}/${segmentName(0)}`;
-  disk.open(`${path}.index`, 'create').writeSync([offsets.encode()], 0);
-  disk.open(`${path}.timeindex`, 'create').writeSync([times.encode()], 0);
+  disk.open(`${path}.index`, 'create').writeSync([offsets], 0);
+  disk.open(`${path}.timeindex`, 'create').writeSync([times], 0);
   for (const known of [undefined, point]) {
     const [segment] = (await open(disk, known)).segments;
-    await segment!.indexes(1);
-    assert.equal(
-      segment!.positionNear(2),
-      2 * length,
-      known === undefined ? 'no checkpoint' : 'a checkpoint',
-    );
+    if (known === undefined) assert.equal(disk.exists(`${path}.index`), false);
+    assert.equal(await segment!.indexes.uncheckedEntryAt(2), undefined);
   }
 });

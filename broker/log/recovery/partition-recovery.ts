@@ -282,11 +282,6 @@ async function scanTail(recovery: Recovery, segments: Segment[]): Promise<void> 
   }
 }
 
-/**
- * A clean start loads the index files of active segments above this size. Smaller ones are indexed at the first lookup, by a scan.
- */
-export const eagerIndexBytes = 65_536;
-
 /** True if the checkpoint of a clean shutdown describes the log exactly, so that no scan is needed. */
 function isExact(options: OpenPartitionOptions, active: Segment): boolean {
   const { point, clean } = options;
@@ -340,7 +335,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
   // The segments need only reach back to the local start.
   const logStartOffset = Math.max(given.logStartOffset, localStart);
   const options = { ...given, logStartOffset, point: validPoint(given, names) };
-  const { segments, removed } = segmentsIn(names, options);
+  const { segments, removed } = await segmentsIn(names, options);
   const wasTruncated = dropTruncated(options, segments);
   const deleted = deletedProducersOf(options, names);
   if (deleted !== undefined && hasDeletedRuns(options)) await readDeletedRuns(options, segments, deleted);
@@ -375,7 +370,6 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
   if (point !== undefined && isExact(options, active)) {
     active.nextOffset = point.offset;
     active.firstTimestamp = point.firstTimestamp;
-    if (active.size > eagerIndexBytes) active.loadStored();
     const wanted = point.snapshot;
     if (wanted < 0 || loadSnapshot(recovery, wanted) === wanted) return finish(recovery, segments);
     recovery.producers.clear();

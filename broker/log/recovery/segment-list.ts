@@ -32,11 +32,25 @@ export async function listNames(options: OpenPartitionOptions): Promise<readonly
   return list();
 }
 
-export function segmentsIn(
+/** Tells the indexes of `segment` which entries are durable. Returns false if its files may be stale. */
+function trustIndexes(segment: Segment, { context, clean, point }: OpenPartitionOptions): boolean {
+  const { baseOffset, size, sealed, indexes } = segment;
+  // A point that a truncation has lowered has the position 0.
+  const own = point?.segment === baseOffset && point.position > 0 ? point : undefined;
+  const isSynced = sealed
+    ? clean || baseOffset < (point?.segment ?? 0)
+    : clean && own?.position === size && size > context.files.indexPages.limits.shortScanBytes;
+  if (!isSynced && own?.indexed === undefined) return false;
+  indexes.trust(isSynced ? 'files' : 'mark', own?.indexed);
+  return true;
+}
+
+/** Opens no file. Rejects with DiskError. */
+export async function segmentsIn(
   names: readonly string[],
   options: OpenPartitionOptions,
-): { readonly segments: Segment[]; readonly removed: boolean } {
-  const { context, clean, point } = options;
+): Promise<{ readonly segments: Segment[]; readonly removed: boolean }> {
+  const { context, clean, point, budget } = options;
   const bases = names
     .map((name) => segmentBaseOffset(name, '.log'))
     .filter((base) => base !== undefined)
@@ -50,18 +64,19 @@ export function segmentsIn(
       : undefined;
   if (empty !== undefined) bases.splice(bases.filter((base) => base < empty).length, 0, empty);
   const present = new Set(names);
-  const segments = bases.map((base, index) => {
-    const path = `${context.directory}/${segmentName(base)}.log`;
-    const size = base === empty ? 0 : context.files.use(path).size();
-    const segment = new Segment(context, base, size, bases[index + 1] ?? base);
-    // The last checkpoint synced the indexes of segments that were sealed by then. All other index files may be stale.
-    segment.sealed = index < bases.length - 1 && (clean || base < (point?.segment ?? 0));
-    segment.indexesSynced = segment.sealed;
-    const hasIndexes =
-      present.has(`${segmentName(base)}.index`) || present.has(`${segmentName(base)}.timeindex`);
-    if (hasIndexes && !segment.sealed && !clean && segment.removeIndexes()) removed = true;
-    return segment;
-  });
+  const segments: Segment[] = [];
+  for (const [index, base] of bases.entries()) {
+    if (budget.isSpent()) await budget.nextSlice();
+    const next = bases[index + 1] ?? base;
+    const segment =
+      base === empty ? new Segment(context, base, 0, next) : Segment.stored(context, base, next);
+    segments.push(segment);
+    segment.sealed = index < bases.length - 1;
+    if (trustIndexes(segment, options) || clean) continue;
+    if (!['.index', '.timeindex'].some((suffix) => present.has(`${segmentName(base)}${suffix}`))) continue;
+    segment.indexes.removeFiles();
+    removed = true;
+  }
   return { segments, removed };
 }
 

@@ -18,7 +18,7 @@ import { type LoadedLog, LogStore, type LogStoreContext, type PartitionIdentity 
 import { readOffsetCheckpoint } from '../files/offset-checkpoint.ts';
 import { processInParallel } from '../../../common/flow/parallel-work.ts';
 import { deletedFolderName, isDeletedFolder, parsePartitionFolder } from '../files/partition-folder.ts';
-import { eagerIndexBytes, type OpenedPartition, openPartition } from './partition-recovery.ts';
+import { type OpenedPartition, openPartition } from './partition-recovery.ts';
 import type { OpenPartitionOptions } from './partition-options.ts';
 import {
   type RecoveryPoint,
@@ -442,14 +442,10 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
   };
 }
 
-/** Writes the indexes of the active segment. The next start loads them instead of scanning the log. */
+/** Writes the rest of the indexes. The next start uses them instead of scanning the log. */
 async function closePartition({ log }: StoredPartition, disk: Disk): Promise<void> {
-  const { active } = log;
   if (!log.hasFolder) return;
-  if (active.isLoaded) {
-    active.writeIndexes();
-    if (active.size > eagerIndexBytes) await active.syncIndexes();
-  } else active.removeIndexes();
+  for (const { indexes } of log.segments.slice()) await indexes.close();
   await disk.syncDirectory(log.directory);
 }
 

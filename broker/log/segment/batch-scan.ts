@@ -1,5 +1,5 @@
-// Iterates over the batches of a segment file, in large asynchronous reads. Used where the log is not in memory: to rebuild an
-// index, to recover the tail, to find a timestamp.
+// Iterates over the batches of a segment file, in large asynchronous reads. Used where the log is not in memory: to
+// recover the tail, to find a timestamp.
 //
 // No checksum covers a base offset, and a raised one looks like a gap. So a batch after a gap is yielded only if neither the next header
 // nor a known boundary contradicts it.
@@ -49,7 +49,13 @@ export interface ScanOptions {
   readonly buffer?: Uint8Array;
 }
 
-function fault(bytes: Uint8Array, start: number, available: number, minOffset: number): string | undefined {
+/** Returns why no batch can begin at `start`. */
+export function headerFault(
+  bytes: Uint8Array,
+  start: number,
+  available: number,
+  minOffset: number,
+): string | undefined {
   if (available < batchHeaderBytes) return `${available} bytes are left, no batch`;
   if (batchMagic(bytes, start) !== currentMagic) return `record format ${batchMagic(bytes, start)}`;
   if (batchBytes(bytes, start) < batchHeaderBytes) return `a batch claims ${batchBytes(bytes, start)} bytes`;
@@ -72,7 +78,7 @@ function isRaised(
   if (position + next === confirmed?.position && lastOffset + 1 === confirmed.offset) return false;
   // A header that leaves no room for this batch is wrong itself, for example because it is torn.
   const lowestEnd = minOffset + batchLastOffsetDelta(bytes, 0) + 1;
-  if (fault(bytes, next, bytes.length - next, lowestEnd) !== undefined) return false;
+  if (headerFault(bytes, next, bytes.length - next, lowestEnd) !== undefined) return false;
   return batchBaseOffset(bytes, next) <= lastOffset;
 }
 
@@ -92,7 +98,7 @@ export async function* scanBatches(options: ScanOptions): AsyncGenerator<Scanned
     while (at < have) {
       const left = have - at;
       if (left < batchHeaderBytes && hasMore) break;
-      const reason = fault(buffer, at, left, minOffset);
+      const reason = headerFault(buffer, at, left, minOffset);
       if (reason !== undefined) return { kind: 'invalid', position: position + at, reason };
       const length = batchBytes(buffer, at);
       if (position + at + length > to)

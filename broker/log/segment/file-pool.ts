@@ -3,6 +3,7 @@
 // take a lease.
 
 import { type Disk, DiskError, type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
+import { IndexPages } from './index-pages.ts';
 import type { TrustPorts } from './segment-ranges.ts';
 
 interface Entry {
@@ -34,12 +35,14 @@ export async function syncAndRelease(lease: FileLease): Promise<void> {
 export class FilePool {
   /** With it, appends to these files count as verifications. A broker sets it after its recovery. */
   trust: TrustPorts | undefined;
+  readonly indexPages: IndexPages;
   readonly #disk: Disk;
   readonly #filesMax: number;
   /** Ordered by last use, oldest first. */
   readonly #entries = new Map<string, Entry>();
 
-  constructor(disk: Disk, filesMax: number) {
+  constructor(disk: Disk, filesMax: number, indexPages: IndexPages = new IndexPages()) {
+    this.indexPages = indexPages;
     this.#disk = disk;
     this.#filesMax = filesMax;
   }

@@ -7,27 +7,19 @@ import type { PartitionLog } from '../partition-log.ts';
 import type { Segment } from './segment.ts';
 
 /**
- * No earlier batch confirms the first one of a scan. If that batch ends below its index entry, this returns the position of the entry
- * before. It is no proof of damage, because an entry that Kafka wrote can cover several batches.
+ * Yields the batches of `segment`, beginning with the one that has `offset` or a little before it. Throws
+ * CorruptLogError at the first damaged batch, and DiskError.
  */
-function doubtfulFrom(
-  { offsetIndex, baseOffset }: Segment,
-  { bytes, start, position }: ScannedBatch,
-): number | undefined {
-  if (offsetIndex === undefined) return undefined;
-  const isBelow = offsetIndex.lookup(batchLastOffset(bytes, start) - baseOffset) < position;
-  return isBelow ? offsetIndex.positionBelow(position - 1) : undefined;
-}
-
-/** Yields the batches of `segment` from `position` on. Throws CorruptLogError at the first damaged batch, and DiskError. */
-export async function* batchesOf(
+export async function* batchesFrom(
   { context: { files, crc32c } }: PartitionLog,
   segment: Segment,
-  position: number,
+  offset: number,
 ): AsyncGenerator<ScannedBatch, void, undefined> {
-  const { truncations } = segment;
+  const { truncations, indexes } = segment;
   const lease = files.lease(segment.logPath);
   try {
+    const entry = await indexes.entryAt(offset);
+    const position = entry?.value ?? 0;
     const scan = scanBatches({
       file: lease.file,
       from: position,
@@ -38,10 +30,11 @@ export async function* batchesOf(
       bufferBytes: 65_536,
     });
     let step = await scan.next();
-    if (step.done !== true) {
-      const from = doubtfulFrom(segment, step.value);
-      const to = position + step.value.length;
-      if (from !== undefined && !(await areIntact({ file: lease.file, from, to })))
+    // No earlier batch confirms the first one. If it ends below its entry, the batches before it must decide,
+    // because an entry that Kafka wrote can cover several batches.
+    if (step.done !== true && entry && batchLastOffset(step.value.bytes, step.value.start) < entry.offset) {
+      const from = (await indexes.entryAt(entry.offset - 1))?.value ?? 0;
+      if (!(await areIntact({ file: lease.file, from, to: position + step.value.length })))
         step = { done: true, value: { kind: 'invalid', position, reason: 'a base offset is wrong' } };
     }
     for (; step.done !== true; step = await scan.next()) yield step.value;

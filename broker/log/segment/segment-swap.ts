@@ -18,7 +18,7 @@ import { type Segment, segmentBaseOffset, type SegmentContext, segmentName } fro
 async function syncContent(output: Segment): Promise<void> {
   output.seal();
   await output.sync();
-  await output.syncIndexes();
+  await output.indexes.sync();
 }
 
 /**

@@ -10,7 +10,6 @@ import { attribute } from '../../../common/protocol/record-batch.ts';
 import { writeCheckedFile } from '../files/atomic-file.ts';
 import { offsetForTimestamp } from '../read/offset-lookup.ts';
 import { Segment } from './segment.ts';
-import { TimeIndex } from './time-index.ts';
 
 const timed = (timestamp: number, fields: BatchFields = {}): Uint8Array =>
   batchOf([record('value', { timestamp })], fields);
@@ -20,6 +19,7 @@ function reopened({ log }: LogFixture): Segment {
   const { baseOffset, size, nextOffset } = log.segments[0]!;
   const segment = new Segment(log.context, baseOffset, size, nextOffset);
   segment.sealed = true;
+  segment.indexes.trust('files');
   return segment;
 }
 
@@ -39,19 +39,16 @@ for (const maxTimestamp of [-1, 0])
     assert.equal(found?.offset, 1);
   });
 
-test('timedIndexes finds the newest timestamp even if the index of an earlier release ends before it', async () => {
+test('a segment finds the newest timestamp even if the index of an earlier release ends before it', async () => {
   const fixture = new LogFixture({ segmentMs: 1e9, segmentBytes: 1 << 20 });
   fixture.append(timed(1000));
   for (const time of [5000, 9000, 7000]) fixture.append(timed(time, { maxTimestamp: -1 }));
   fixture.log.roll();
-  const times = new TimeIndex();
-  times.maybeAppend(1000, 0);
-  writeCheckedFile(fixture.disk, fixture.log.segments[0]!.path('.timeindex'), times.encode());
+  const times = Buffer.from('00000000000003e800000000', 'hex');
+  writeCheckedFile(fixture.disk, fixture.log.segments[0]!.path('.timeindex'), times);
   const segment = reopened(fixture);
-  await segment.indexes(0);
-  assert.equal(segment.newestTime, undefined, 'unknown until timedIndexes has scanned the rest');
-  const { maxTimestamp } = await segment.timedIndexes(0);
-  assert.deepEqual(maxTimestamp, { timestamp: 9000, offset: 2 });
+  assert.equal(segment.newestTime, undefined);
+  await segment.indexes.complete();
   assert.equal(segment.newestTime, 9000);
 });
 
@@ -65,7 +62,7 @@ test('a segment without record timestamps uses the time of its last write, also 
   fixture.log.roll();
   assert.equal(fixture.log.segments[0]!.newestTime, 6000);
   const segment = reopened(fixture);
-  await segment.timedIndexes(0);
+  await segment.indexes.complete();
   assert.equal(segment.newestTime, 6000);
 });
 

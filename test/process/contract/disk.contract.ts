@@ -85,6 +85,8 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
     file.close();
     const again = disk.open(`${root}/b`, 'read');
     assert.equal(again.modifiedMs(), changed);
+    assert.deepEqual(disk.stat(`${root}/b`), { size: 10, modifiedMs: changed });
+    assert.throws(() => disk.stat(`${root}/a`), { code: 'not-found' });
     again.close();
   });
 

@@ -8,6 +8,7 @@ import type { Prng } from '../../../common/base/prng.ts';
 import { readCold } from '../../../broker/log/read/log-reader.ts';
 import { LogCleaner } from '../../../broker/log/cleaner/log-cleaner.ts';
 import { FilePool } from '../../../broker/log/segment/file-pool.ts';
+import { type IndexLimits, IndexPages } from '../../../broker/log/segment/index-pages.ts';
 import { Housekeeping } from '../../../broker/log/housekeeping.ts';
 import type { LogConfig } from '../../../broker/log/log-config.ts';
 import { offsetOfMaxTimestamp } from '../../../broker/log/read/offset-lookup.ts';
@@ -35,6 +36,15 @@ import { PartitionModel, splitBatches } from './store-model.ts';
 const directory = '/data';
 export const keptMs: number = 7 * 86_400_000;
 
+/** With them, segments of a few kilobytes have several pages, evictions and marks. */
+export const tinyIndexLimits: IndexLimits = {
+  bytesMax: 3000,
+  pageEntries: 3,
+  unwrittenEntriesMax: 2,
+  syncBytes: 1500,
+  shortScanBytes: 500,
+};
+
 type TopicKind = 'durable' | 'replicated' | 'compacted';
 
 /** The topics in the metadata, and the simulated time. Both survive every crash. */
@@ -42,6 +52,7 @@ export class Topics extends Map<string, Topic> {
   readonly time: { nowMs: number } = { nowMs: 0 };
   /** The value of `log.wal.bypass.bytes` in each life. */
   bypassBytes: number = Infinity;
+  indexLimits: Partial<IndexLimits> = tinyIndexLimits;
 }
 
 export interface Topic {
@@ -117,7 +128,7 @@ export async function boot(disk: SimDisk, topics: Topics, prng: Prng): Promise<L
   disk.makeDirectory(directory);
   await disk.syncDirectory('/');
   const pool = new ChunkPool({ chunkBytesMin: 1024, freeBytesMax: 1 << 20 });
-  const files = new FilePool(disk, prng.pick([2, 5, 100]));
+  const files = new FilePool(disk, prng.pick([2, 5, 100]), new IndexPages(topics.indexLimits));
   const tail = new TailCache({
     pool,
     bytesMax: 32_768,
@@ -158,7 +169,6 @@ export async function boot(disk: SimDisk, topics: Topics, prng: Prng): Promise<L
   });
   opened.store.bypass.bytesMin = topics.bypassBytes;
   const limits = {
-    indexBytesMax: 1 << 16,
     checkpointBytes: 40_000,
     walShareMax: 0.4,
     producerIdExpirationMs: () => 1e12,

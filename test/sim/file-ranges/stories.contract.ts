@@ -178,7 +178,7 @@ export const stories: Readonly<Record<string, (world: SimWorld) => Promise<void>
   },
   async 'trust ends with a truncation, and begins again with a read'(world) {
     const fixture = await RangeFixture.filled(world);
-    fixture.log.truncateAt(0, fixture.log.size / 2, 5 as Offset, { timestamp: 1, offset: 4 });
+    fixture.log.truncateAt(0, fixture.log.size / 2, 5 as Offset);
     assert.equal(await fixture.pathOf(), 'sendfile', 'a truncated segment is trusted');
     assert.equal(await fixture.pathOf(), 'sendfile_trusted');
   },
@@ -223,7 +223,7 @@ export const stories: Readonly<Record<string, (world: SimWorld) => Promise<void>
     fixture.log.roll();
     fixture.append(batchOfBytes(10_000));
     fixture.log.roll();
-    fixture.log.segments[1]!.evictIndexes();
+    fixture.log.context.files.indexPages.clear();
     assert.equal(await fixture.pathOf({ offset: 9, fileRangeBelow: 0 }), 'copy');
     assert.equal(await fixture.pathOf({ offset: 10 }), 'sendfile_trusted');
   },

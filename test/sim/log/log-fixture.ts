@@ -6,6 +6,7 @@ import { ChunkPool } from '../../../common/base/chunk.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import { FilePool } from '../../../broker/log/segment/file-pool.ts';
+import { IndexPages } from '../../../broker/log/segment/index-pages.ts';
 import type { LogConfig } from '../../../broker/log/log-config.ts';
 import { readCold } from '../../../broker/log/read/log-reader.ts';
 import type { ReadRange, ReadResult } from '../../../broker/log/read/read-result.ts';
@@ -53,7 +54,7 @@ export class LogFixture {
   constructor(config: Partial<LogConfig> = {}) {
     const { disk, pool } = this;
     disk.makeDirectory(directory);
-    const files = new FilePool(disk, 10);
+    const files = new FilePool(disk, 10, new IndexPages({ pageEntries: 4, unwrittenEntriesMax: 3 }));
     const tail = new TailCache({ pool, bytesMax: 1 << 20, copyBytesMax: 1 << 20, appendChunkBytes: 8192 });
     this.options = {
       topic: 't',
@@ -94,6 +95,10 @@ export class LogFixture {
     file.readSync(byte, at);
     byte[0] = byte[0]! ^ (1 << bit);
     file.writeSync([byte], at);
+  }
+
+  evictIndexes(): void {
+    this.log.context.files.indexPages.clear();
   }
 
   /** Advances the log start offset. */

@@ -274,13 +274,13 @@ test('a truncation reads only the end of its segment, and the indexes stay right
     times.length -= follower.prng.between(1, 9);
     readBytes = 0;
     await follower.truncate(times.length);
-    const { active, config } = follower.stored.log;
+    const { active } = follower.stored.log;
     assert.ok(readBytes > 0 && readBytes < 30_000, `${readBytes} of ${active.size} bytes were read`);
     const newest = Math.max(...times);
-    const { maxTimestamp } = await active.timedIndexes(config.indexIntervalBytes);
-    assert.deepEqual(maxTimestamp, { timestamp: newest, offset: times.indexOf(newest) });
-    assert.ok(active.positionNear(Infinity)! < active.size);
-    assert.equal(active.timeIndex!.lookupAt(times.length - active.baseOffset), undefined);
+    await active.indexes.complete();
+    assert.equal(active.knownMaxTimestamp, newest);
+    assert.ok(active.indexes.offsets.last!.value < active.size);
+    assert.ok(active.indexes.times.last!.offset <= times.indexOf(newest));
   }
 });
 
@@ -297,9 +297,10 @@ test('indexes that are rebuilt during a truncation have no removed batches', asy
     if (log.logEndOffset > 5) log.truncateAt(0, 5 * batchOfBytes(1000).length, 5 as Offset);
     return count;
   };
-  const { offsets } = await log.active.rebuildIndexes(500);
+  log.active.indexes.reset('none');
+  await log.active.indexes.complete();
   assert.equal(log.logEndOffset, 5);
-  assert.ok(offsets.lookup(Infinity) < log.active.size);
+  assert.ok(log.active.indexes.offsets.last!.value < log.active.size);
 });
 
 for (const [isTruncated, start] of [

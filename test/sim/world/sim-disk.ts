@@ -15,6 +15,7 @@ import {
   type DiskFile,
   type DiskSpace,
   type FolderPlace,
+  type FileStatus,
   type OpenMode,
 } from '../../../common/port/disk.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
@@ -155,6 +156,13 @@ export class SimDisk implements Disk, FileDevice {
     }
     await this.syncDirectory(path.slice(0, path.lastIndexOf('/')));
     return this.open(path, 'create-durable');
+  }
+
+  stat(path: string): FileStatus {
+    this.assertPower();
+    const node = this.#names.find(path);
+    if (!(node instanceof SimInode)) throw new DiskError('not-found', path, `ENOENT: ${path}`);
+    return { size: node.size, modifiedMs: node.modifiedMs };
   }
 
   exists(path: string): boolean {

@@ -8,7 +8,6 @@ import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { LogFixture, timedBatch } from '../../../../test/sim/log/log-fixture.ts';
 import { noCompression } from '../../../../test/sim/world/no-compression.ts';
 import { StoredPartition } from '../../../log/stored-partition.ts';
-import { truncateLog } from '../../../log/truncation.ts';
 import { TimestampLookups } from './timestamp-lookups.ts';
 
 for (const hasAllTimes of [true, false])
@@ -17,13 +16,13 @@ for (const hasAllTimes of [true, false])
     for (const time of [10, 20, 30]) fixture.append(timedBatch([time]));
     const { log } = fixture;
     const segment = log.segments[0]!;
-    (await segment.indexes(0)).hasAllTimes = hasAllTimes;
+    if (!hasAllTimes) segment.indexes.reset('none');
     const file = log.context.files.use(segment.logPath);
     const read = file.read.bind(file);
     file.read = async (into, position) => {
       file.read = read;
       const count = await read(into, position);
-      await truncateLog(log, 2 as Offset, () => undefined);
+      log.truncateAt(0, 2 * timedBatch([10]).length, 2 as Offset);
       return count;
     };
     const lookUps = new TimestampLookups({ compression: noCompression, logger: silentLogger, lookUpsMax: 1 });
