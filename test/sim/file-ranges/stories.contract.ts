@@ -221,11 +221,22 @@ export const stories: Readonly<Record<string, (world: SimWorld) => Promise<void>
   async 'a reader gets ranges again after a copy of the end of a segment'(world) {
     const fixture = await RangeFixture.filled(world, storageLimits.sequentialReads);
     fixture.log.roll();
-    fixture.append(batchOfBytes(10_000));
+    for (let count = 0; count < 3; count++) fixture.append(batchOfBytes(10_000));
     fixture.log.roll();
     fixture.log.context.files.indexPages.clear();
     assert.equal(await fixture.pathOf({ offset: 9, fileRangeBelow: 0 }), 'copy');
     assert.equal(await fixture.pathOf({ offset: 10 }), 'sendfile_trusted');
+  },
+  async 'an index entry that points at a later batch gives no range'(world) {
+    const fixture = await RangeFixture.filled(world);
+    const { active, context } = fixture.log;
+    fixture.log.roll();
+    // The first entry has offset 1. Its batch now seems to end at offset 0.
+    context.disk.open(active.path('.index'), 'write').writeSync([Uint8Array.of(0)], 3);
+    fixture.stored.evictIndexes();
+    const read = await fixture.read();
+    assert.equal(read.bytes, active.size, 'a range skips a batch');
+    releaseRead(read);
   },
   async 'a fetch gets no later records if retention removes its segment during the verification'(world) {
     const fixture = await RangeFixture.filled(world);
