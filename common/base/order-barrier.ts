@@ -20,8 +20,13 @@ export interface BarrierState extends OrderBarrier {
 
 export const barrierText = ({ from, to, sinceMs }: OrderBarrier): string => `${sinceMs}:${from}:${to}`;
 
-/** Without a reason, the order was kept. */
-export const outcomeText = ({ sinceMs }: OrderBarrier, reason: string): string => `${sinceMs}:${reason}`;
+/** Users see `order-preserved` as the state `kept`. A reason is never empty. */
+export type BarrierOutcome =
+  | { readonly kind: 'order-preserved' }
+  | { readonly kind: 'given-up'; readonly reason: string };
+
+export const outcomeText = ({ sinceMs }: OrderBarrier, outcome: BarrierOutcome): string =>
+  `${sinceMs}:${outcome.kind === 'given-up' ? outcome.reason : ''}`;
 
 /** Undefined if the topic never had a barrier. */
 export function barrierStateOf(barrier = '', outcome = ''): BarrierState | undefined {

@@ -8,6 +8,8 @@
 //   reopened   The leader waits until the target has returned the producer state of the lane. Then it appends the batches itself.
 //
 // The state that is handed over stays in memory. A new leader repeats the handover.
+//
+// See `docs/internals/folds.md#writes`.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { MonotonicMs } from '../../../common/base/brand.ts';

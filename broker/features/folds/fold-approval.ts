@@ -17,11 +17,11 @@ export async function approvalProblem(
   const topic = dependencies.metadata.image().topics.visibleByName.get(name);
   if (topic === undefined) return apiError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${name} does not exist.`);
   if (!needsApproval(topic.fold, count)) return undefined;
-  const readers = await readersOf(dependencies, name);
-  if (typeof readers === 'string')
+  const lookup = await readersOf(dependencies, name);
+  if (lookup.kind === 'unavailable')
     return apiError(
       'COORDINATOR_NOT_AVAILABLE',
-      `The groups of ${name} are not known: ${readers}. Try again.`,
+      `The groups of ${name} are not known: ${lookup.reason}. Try again.`,
     );
-  return unapprovedError(request, readers, mayDescribe);
+  return unapprovedError(request, lookup.readers, mayDescribe);
 }

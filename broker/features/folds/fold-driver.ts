@@ -1,8 +1,9 @@
 // Moves folds through their phases, while this node is the active controller. For each topic that folds, it sends SurveyFold to the leaders
 // at intervals, and proposes the next step (`broker/features/folds/rules/fold-phases.ts`). A new controller starts each grace period again.
 //
-// The usual phases are `prepare` (store the join offsets), `fold` (close the partitions), `drain` (wait until they are empty), `gone` (hide
-// them) and `done`. `common/protocol/fold.ts` has the details. The timers also run on the other nodes, so a new controller simply goes on.
+// The timers also run on the other nodes, so a new controller simply goes on.
+//
+// See `docs/internals/folds.md#phases`.
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import { type FoldFindings, nextFold } from './rules/fold-phases.ts';

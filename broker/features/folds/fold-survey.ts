@@ -9,6 +9,8 @@
 //   gone                                                       the same as in `drain`
 //
 // In the stored fold, `copies` means that the fold merges keys. In a question, `isCopied` means that the target has all merged keys.
+//
+// See `docs/internals/folds.md#phases`.
 
 import type { Offset } from '../../../common/base/brand.ts';
 import { endOf, joinOffsetOf } from '../../core/metadata/feature-records/fold.ts';

@@ -3,6 +3,8 @@
 //
 // A batch is admitted only while the metadata of this broker says that its partition is closed. So a leader that has missed an
 // undo cannot write here.
+//
+// See `docs/internals/folds.md#writes`.
 
 import { isClosed, closes } from '../../core/metadata/feature-records/fold.ts';
 import { laneStart } from './rules/producer-lanes.ts';

@@ -1,5 +1,6 @@
 // The entry point for folds in a broker. It loads the rest of this folder (`fold-work.ts`) when a fold first needs it.
-// `common/protocol/fold.ts` explains the terms and phases.
+//
+// See `docs/internals/folds.md#phases`.
 
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';

@@ -1,5 +1,7 @@
 // Sends the batches of closed partitions to the leaders of their targets (AppendFolded), and tracks them until the response. All batches
 // for one broker share a connection, so they arrive in order.
+//
+// See `docs/internals/folds.md#writes`.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { foldLimits } from '../../limits.ts';

@@ -6,6 +6,8 @@
 // - Compaction of the target stops at the join offset meanwhile (`rules/compaction-limit.ts`).
 //
 // If the keys do not fit into memory, they are split into slices by their hash, and each slice is merged in its own pass.
+//
+// See `docs/internals/folds.md#the-end-of-a-closed-partition`.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';

@@ -1,6 +1,8 @@
 // Both sides of the key merge, which drains the closed partitions of a compacted topic. As the leader of a target, this broker runs one
 // merge for each closed partition (`key-merge.ts`). As the leader of a closed partition, it answers FetchFolded. Only one merge runs at a
 // time, to limit the memory.
+//
+// See `docs/internals/folds.md#the-end-of-a-closed-partition`.
 
 import { assert } from '../../../common/base/assert.ts';
 import { endOf, closes, closedPartitionsOf } from '../../core/metadata/feature-records/fold.ts';

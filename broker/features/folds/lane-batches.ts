@@ -1,5 +1,7 @@
 // Rewrites the producer id of a forwarded batch to its id in the lane (`broker/features/folds/rules/producer-lanes.ts`). Only the log of
 // the target has such ids: requests to the transaction coordinator use the real producer id.
+//
+// See `docs/internals/folds.md#writes`.
 
 import { assert } from '../../../common/base/assert.ts';
 import { laneStart } from './rules/producer-lanes.ts';

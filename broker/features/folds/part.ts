@@ -1,4 +1,6 @@
 // Folds reduce the partitions of a topic while clients keep writing. Most of their code is loaded when a topic folds.
+//
+// See `docs/internals/folds.md#phases`.
 
 import { Folds } from './folds.ts';
 import { observeFolds } from './gauges.ts';

@@ -11,13 +11,22 @@ export function leadsAll({ groups }: ReaderDependencies, shards: readonly number
   return shards.every((shard) => led.has(shard));
 }
 
-/** Resolves to the responses, or to a text that names a coordinator which has failed. `here` answers for this broker. */
+export interface CoordinatorUnavailable {
+  readonly kind: 'unavailable';
+  readonly reason: string;
+}
+
+type CoordinatorResponses<Response> =
+  | { readonly kind: 'answered'; readonly responses: Response[] }
+  | CoordinatorUnavailable;
+
+/** `here` answers for this broker. */
 export async function askCoordinators<Request, Response extends { errorCode: number }>(
   { metadata, calls }: ReaderDependencies,
   api: Api<Request, Response>,
   requestFor: (shards: number[]) => Request,
   here: (request: Request) => Promise<Response>,
-): Promise<Response[] | string> {
+): Promise<CoordinatorResponses<Response>> {
   const partitions = metadata.image().topics.visibleByName.get(offsetsTopicName)?.partitions ?? [];
   const byLeader = Map.groupBy(partitions.keys(), (index) => partitions[index]!.leader);
   const responses: Response[] = [];
@@ -32,5 +41,6 @@ export async function askCoordinators<Request, Response extends { errorCode: num
         : `the group coordinator on broker ${leader} is not available`;
     }),
   );
-  return problems.find((problem) => problem !== undefined) ?? responses;
+  const reason = problems.find((problem) => problem !== undefined);
+  return reason === undefined ? { kind: 'answered', responses } : { kind: 'unavailable', reason };
 }

@@ -1,7 +1,9 @@
 // Tells the coordinators of all groups about a change, before it happens.
 //
-// A *growth* adds partitions to a topic, and its groups get offsets for them first. An *expiry* is a segment that retention will delete,
-// and the coordinators store which of its records their groups have not read.
+// - Before a topic gets more partitions, its groups get offsets for them.
+// - Before retention deletes a segment, the coordinators store which records their groups have not read.
+//
+// See `docs/internals/protection.md#retention`.
 
 import { partitionsPerRequestMax } from '../../core/config/new-partitions.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -11,7 +13,7 @@ import {
   type AnnounceChangesResponse,
 } from '../../../common/protocol/generated/announce-changes.ts';
 import { CoordinatorRefusal } from '../../host/coordinator/held-answers.ts';
-import { askCoordinators, leadsAll } from './all-coordinators.ts';
+import { askCoordinators, type CoordinatorUnavailable, leadsAll } from './all-coordinators.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { storeShareLosses } from './share-readers.ts';
 
@@ -45,16 +47,18 @@ export async function receiveAnnouncement(
   return { errorCode: refusal?.errorCode ?? errorCode.NONE };
 }
 
-/** Resolves to undefined if all coordinators have stored the change. Otherwise it names one that has not. */
+/** `stored`: all coordinators have stored the change. */
+export type AnnounceResult = { readonly kind: 'stored' } | CoordinatorUnavailable;
+
 export async function announce(
   dependencies: ReaderDependencies,
   changes: Omit<AnnounceChangesRequest, 'shards'>,
-): Promise<string | undefined> {
-  const responses = await askCoordinators(
+): Promise<AnnounceResult> {
+  const result = await askCoordinators(
     dependencies,
     announceChangesApi,
     (shards) => ({ ...changes, shards }),
     (request) => receiveAnnouncement(dependencies, request),
   );
-  return typeof responses === 'string' ? responses : undefined;
+  return result.kind === 'unavailable' ? result : { kind: 'stored' };
 }

@@ -1,10 +1,12 @@
 // Announces expired segments to the group coordinators, oldest first. Segments that had to be deleted before are announced as soon as all
 // coordinators are back. A restart of this broker forgets them, so each one is also logged.
+//
+// See `docs/internals/protection.md#retention`.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { AnnounceChangesRequestExpiry as Expiry } from '../../../common/protocol/generated/announce-changes.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
-import { announce, expiriesMax } from './announcements.ts';
+import { announce, type AnnounceResult, expiriesMax } from './announcements.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import type { AnnouncementOutcome } from './rules/expiry-rules.ts';
 
@@ -27,13 +29,13 @@ export class ExpiryAnnouncer {
 
   async announce(expiries: readonly Expiry[]): Promise<AnnouncementOutcome> {
     const { clock, logger } = this.#dependencies;
-    const reason = await this.#send(expiries);
-    if (reason === undefined) {
+    const result = await this.#send(expiries);
+    if (result.kind === 'stored') {
       this.#failingSinceMs = undefined;
       return 'stored';
     }
     if (this.#failingSinceMs === undefined)
-      logger.warn('retention waits for a group coordinator', { reason });
+      logger.warn('retention waits for a group coordinator', { reason: result.reason });
     this.#failingSinceMs ??= clock.monotonic();
     return clock.monotonic() - this.#failingSinceMs < overdueMs ? 'failed' : 'overdue';
   }
@@ -58,13 +60,12 @@ export class ExpiryAnnouncer {
     this.#retry = isDone ? undefined : this.#dependencies.timers.after(retryMs, again);
   }
 
-  /** Returns the reason for a failure. */
-  async #send(due: readonly Expiry[]): Promise<string | undefined> {
-    if (due.length + this.#deleted.size === 0) return undefined;
+  async #send(due: readonly Expiry[]): Promise<AnnounceResult> {
+    if (due.length + this.#deleted.size === 0) return { kind: 'stored' };
     const deleted = [...this.#deleted];
     // This also tests the coordinators. If one is away, the due records stay, and the others must not count them as lost.
-    const reason = await this.#sendAll(deleted);
-    if (reason !== undefined) return reason;
+    const result = await this.#sendAll(deleted);
+    if (result.kind === 'unavailable') return result;
     for (const expiry of deleted) this.#deleted.delete(expiry);
     // Only a pass of retention has due segments or adds deleted ones, and passes do not overlap.
     assert(due.length === 0 || this.#deleted.size === 0, 'older losses are announced before newer ones');
@@ -72,9 +73,10 @@ export class ExpiryAnnouncer {
   }
 
   /** Sends at least one request. */
-  async #sendAll(all: readonly Expiry[]): Promise<string | undefined> {
-    const reason = await announce(this.#dependencies, { growths: [], expiries: all.slice(0, expiriesMax) });
-    return reason ?? (all.length > expiriesMax ? this.#sendAll(all.slice(expiriesMax)) : undefined);
+  async #sendAll(all: readonly Expiry[]): Promise<AnnounceResult> {
+    const result = await announce(this.#dependencies, { growths: [], expiries: all.slice(0, expiriesMax) });
+    if (result.kind === 'unavailable' || all.length <= expiriesMax) return result;
+    return this.#sendAll(all.slice(expiriesMax));
   }
 
   close(): void {

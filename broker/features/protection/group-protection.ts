@@ -1,8 +1,10 @@
 // Protects the groups that read a topic from silent loss: when the topic gets more partitions, and when its records expire.
+//
+// See `docs/internals/protection.md`.
 
 import { listedCount } from '../../core/metadata/feature-records/fold.ts';
 import { sleep } from '../../../common/port/timers.ts';
-import { announce } from './announcements.ts';
+import { announce, type AnnounceResult } from './announcements.ts';
 import type { RetentionPolicy } from '../../host/background-work.ts';
 import { BrokerCalls, type BrokerCallsOptions } from '../../host/broker-calls.ts';
 import { ExpiryAnnouncer } from './expiry-announcer.ts';
@@ -44,11 +46,11 @@ export class GroupProtection {
     };
   }
 
-  /** Resolves to undefined when all groups of these topics have offsets for the new partitions. After `waitMs`, it gives the reason why not. */
+  /** Gives all groups of these topics offsets for the new partitions. It retries for `waitMs`. */
   async prepareGrowth(
     topics: readonly { readonly name: string; readonly count: number }[],
     waitMs: number,
-  ): Promise<string | undefined> {
+  ): Promise<AnnounceResult> {
     const { metadata, clock, timers, logger } = this.dependencies;
     const endMs = clock.monotonic() + waitMs;
     for (;;) {
@@ -56,14 +58,17 @@ export class GroupProtection {
         const topic = metadata.image().topics.visibleByName.get(name);
         return topic === undefined ? [] : [{ topicId: topic.id, from: Math.min(listedCount(topic), to), to }];
       });
-      const reason =
+      const result: AnnounceResult =
         growths.length < topics.length
-          ? 'this broker does not know the topic'
+          ? { kind: 'unavailable', reason: 'this broker does not know the topic' }
           : await announce(this.dependencies, { growths, expiries: [] });
-      if (reason === undefined) return undefined;
+      if (result.kind === 'stored') return result;
       if (this.#isClosed || clock.monotonic() >= endMs) {
-        logger.warn('a topic cannot get more partitions yet', { topic: topics[0]?.name, reason });
-        return reason;
+        logger.warn('a topic cannot get more partitions yet', {
+          topic: topics[0]?.name,
+          reason: result.reason,
+        });
+        return result;
       }
       await sleep(timers, retryMs);
     }

@@ -1,4 +1,6 @@
 // Starts and ends the order barriers of this broker, as the configurations of the topics say.
+//
+// See `docs/internals/protection.md#order-barriers`.
 
 import { type BarrierState, barrierStateOf } from '../../../common/base/order-barrier.ts';
 import type { HostedTopic } from '../../host/replication/replica-manager.ts';

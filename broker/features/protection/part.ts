@@ -1,4 +1,6 @@
 // Protects groups from silent loss and from reordered keys: when a topic changes its number of partitions, and when records expire.
+//
+// See `docs/internals/protection.md`.
 
 import { GroupProtection } from './group-protection.ts';
 import type { ShareStates } from '../share-groups/share-states.ts';

@@ -9,23 +9,23 @@ import {
   type DescribeTopicReadersResponseGroup as TopicReader,
 } from '../../../common/protocol/generated/describe-topic-readers.ts';
 import { CoordinatorRefusal } from '../../host/coordinator/held-answers.ts';
-import { askCoordinators, leadsAll } from './all-coordinators.ts';
+import { askCoordinators, type CoordinatorUnavailable, leadsAll } from './all-coordinators.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { shareReadersOf } from './share-readers.ts';
 
-/** Sorted by group id. A text names a coordinator that is not available. */
-export async function readersOf(
-  dependencies: ReaderDependencies,
-  topic: string,
-): Promise<TopicReader[] | string> {
-  const responses = await askCoordinators(
+type ReaderLookup = { readonly kind: 'found'; readonly readers: TopicReader[] } | CoordinatorUnavailable;
+
+/** The readers are sorted by group id. */
+export async function readersOf(dependencies: ReaderDependencies, topic: string): Promise<ReaderLookup> {
+  const result = await askCoordinators(
     dependencies,
     describeTopicReadersApi,
     (shards) => ({ topic, shards }),
     (request) => describeTopicReaders(dependencies, request),
   );
-  if (typeof responses === 'string') return responses;
-  return responses.flatMap(({ groups }) => groups).sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
+  if (result.kind === 'unavailable') return result;
+  const readers = result.responses.flatMap(({ groups }) => groups);
+  return { kind: 'found', readers: readers.sort((a, b) => (a.groupId < b.groupId ? -1 : 1)) };
 }
 
 /**
@@ -39,10 +39,10 @@ export async function describeTopicReaders(
   if (!dependencies.metadata.image().topics.visibleByName.has(topic))
     return response({ errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION });
   if (shards.length === 0) {
-    const groups = await readersOf(dependencies, topic);
-    return typeof groups === 'string'
-      ? response({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: groups })
-      : response({ groups });
+    const lookup = await readersOf(dependencies, topic);
+    return lookup.kind === 'unavailable'
+      ? response({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: lookup.reason })
+      : response({ groups: lookup.readers });
   }
   if (!leadsAll(dependencies, shards)) return response({ errorCode: errorCode.NOT_COORDINATOR });
   const [answers, shares] = await Promise.all([

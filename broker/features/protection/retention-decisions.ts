@@ -7,6 +7,8 @@
 // A full disk is no reason to delete records that are only in the bucket. The topic of the schema registry loses no records while the
 // registry is on, also if it got `cleanup.policy=delete` before. A mirrored partition follows the log start of its source cluster
 // instead of its own limits.
+//
+// See `docs/internals/protection.md#retention`.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';

@@ -1,5 +1,7 @@
 // The offsets up to which the groups in `caudal.retention.keep.for` allow retention. An object serves one pass of retention, and asks
 // about each group and each disk once.
+//
+// See `docs/internals/protection.md#retention`.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { isRetired } from '../../core/metadata/feature-records/fold.ts';

@@ -1,8 +1,8 @@
 // Watches how near the groups of this coordinator are to the end of retention. It samples their backlogs at the leaders: in each pass of
 // retention, and while somebody reads the results.
 //
-// The *backlog* of a group in a partition is what it has not read. A series of samples gives the forecast (`rules/expiry-forecast.ts`).
-// The result also has the records that the group has lost already, which its coordinator stores.
+// A series of samples gives the forecast (`rules/expiry-forecast.ts`). The result also has the records that
+// the group has lost already, which its coordinator stores.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { lossMarkOf } from '../../core/group/offsets/loss-mark.ts';

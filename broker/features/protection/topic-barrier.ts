@@ -1,17 +1,20 @@
-// The order barrier of one topic on this broker. A fetch does not name its group, so the slowest group decides for all consumers.
+// The order barrier of one topic on this broker.
 //
-// Each broker withholds the records of its own replicas, also as a follower. After a restart, it begins at the start of the logs again.
-// The leader of partition 0 stores the outcome, which ends the barrier on all brokers. Without it, they release the records at the timeout.
+// A topic grows from 2 to 4 partitions, so key k moves from 0 to 2. Partition 0, the predecessor, ends at
+// 100, and the slowest group is at 80. Nobody reads partition 2 until that group is at 100, or the timeout
+// ends. A fetch does not name its group, so the slowest group decides for all consumers.
 //
-// A *predecessor* had keys that another partition gets after the change. Each *round* asks how far the groups have read the predecessors,
-// and releases records accordingly (`rules/held-records.ts`). The outcome is *kept* if they have read all old records, and otherwise *given
-// up*.
+// Each broker withholds the records of its own replicas, also as a follower. The leader of partition 0 stores
+// the outcome, which ends the barrier on all brokers.
+//
+// See `docs/internals/protection.md#order-barriers`.
 
 import { assert } from '../../../common/base/assert.ts';
 import {
   type OrderBarrier,
   outcomeConfig,
   outcomeText,
+  type BarrierOutcome,
   predecessorsOf,
 } from '../../../common/base/order-barrier.ts';
 import { configResourceType } from '../../core/metadata/configs.ts';
@@ -103,7 +106,8 @@ export class TopicBarrier {
     if (stage === 'awaiting-groups') return;
     if (stage === 'timed-out' || stage === 'switched-off') {
       this.release();
-      return this.#storeOutcome(stage === 'timed-out' ? this.#obstacle : 'strict ordering was switched off');
+      const reason = stage === 'timed-out' ? this.#obstacle : 'strict ordering was switched off';
+      return this.#storeOutcome({ kind: 'given-up', reason });
     }
     const mayEnd = this.#storesOutcome && stage === 'changed';
     // The high watermarks must be read before the predecessors are asked for their ends.
@@ -118,14 +122,14 @@ export class TopicBarrier {
     }));
     const unread = await unreadRanges(this.#dependencies, this.#topic, this.barrier, positions);
     if (this.#isClosed) return;
-    assert(this.#state === 'holding', 'a barrier that was given up withholds nothing, and is never kept');
+    assert(this.#state === 'holding', 'a barrier that was given up withholds nothing, and stays given up');
     for (const [partition, highWatermark] of highWatermarks) this.#advance(partition, highWatermark, unread);
     if (!mayEnd) return;
-    const [obstacle] = predecessors.flatMap(
-      (one) => this.#finalEnds.obstacleIn(one, unread.get(one), readers) ?? [],
-    );
-    if (obstacle === undefined) return this.#storeKept();
-    this.#obstacle = obstacle;
+    // Each predecessor is checked, because its first check stores its end.
+    const progress = predecessors.map((one) => this.#finalEnds.progressIn(one, unread.get(one), readers));
+    const pending = progress.find((one) => one.kind === 'pending');
+    if (pending === undefined) return this.#storePreserved();
+    this.#obstacle = pending.reason;
   }
 
   /** By partition, for the replicas of this broker that have committed records behind the barrier. */
@@ -152,10 +156,10 @@ export class TopicBarrier {
 
   /** Resolves to undefined while a coordinator is away. */
   async #awaitedReaders(): Promise<BarrierReader[] | undefined> {
-    const readers = await readersOf(this.#dependencies, this.#topic.name);
-    if (typeof readers === 'string') return void (this.#obstacle = readers);
+    const lookup = await readersOf(this.#dependencies, this.#topic.name);
+    if (lookup.kind === 'unavailable') return void (this.#obstacle = lookup.reason);
     const recentMs = this.barrier.sinceMs - this.#topic.config.caudalOrderingTimeoutMs;
-    return awaitedReaders(readers, recentMs);
+    return awaitedReaders(lookup.readers, recentMs);
   }
 
   #advance(partition: number, highWatermark: number, unread: ReadonlyMap<number, UnreadRange>): void {
@@ -166,20 +170,20 @@ export class TopicBarrier {
     this.#dependencies.replicas.withhold(this.#topic, partition, held.from);
   }
 
-  #storeKept(): Promise<void> {
+  #storePreserved(): Promise<void> {
     assert(
       this.#predecessorsOf(this.#held.keys()).every((one) => this.#finalEnds.has(one)),
-      'a barrier is kept only when each predecessor has reported its final end',
+      'the order is preserved only when each predecessor has reported its final end',
     );
-    return this.#storeOutcome('');
+    return this.#storeOutcome({ kind: 'order-preserved' });
   }
 
-  /** An empty `reason` means that the barrier was kept. After a failure, the next round tries again. */
-  async #storeOutcome(reason: string): Promise<void> {
+  /** After a failure, the next round tries again. */
+  async #storeOutcome(outcome: BarrierOutcome): Promise<void> {
     if (!this.#storesOutcome) return;
     const resource = { type: configResourceType.topic, name: this.#topic.name };
     const changes = [
-      { name: outcomeConfig, operation: 'set' as const, value: outcomeText(this.barrier, reason) },
+      { name: outcomeConfig, operation: 'set' as const, value: outcomeText(this.barrier, outcome) },
     ];
     const command = { resources: [{ resource, changes }], replace: false, validateOnly: false };
     await this.#dependencies.controller.propose('alterConfigs', command).catch((error: unknown) => {

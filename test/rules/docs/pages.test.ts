@@ -53,6 +53,16 @@ test('each link to a section of a page leads to a heading', async () => {
   assert.deepEqual(dead, []);
 });
 
+test('each page and section that the code of the broker names exists', async () => {
+  const search = ['grep', '-ohE', 'docs/internals/[a-z-]+\\.md(#[a-z0-9-]+)?', 'broker'];
+  const links = execFileSync('git', search, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+  for (const link of new Set(links)) {
+    const [page, anchor] = link.split('#');
+    const anchors = anchorsOf(await readFile(join(root, page!), 'utf8'));
+    assert.ok(anchor === undefined || anchors.includes(anchor), link);
+  }
+});
+
 test('the map of the code names each folder of the import table with its colour, and no other', async () => {
   const page = await readFile(join(root, 'docs/internals/code-map.md'), 'utf8');
   const mapped = [...page.matchAll(/^\| (`[^|]+) \| (pure|portable|real) \|/gm)].flatMap(

@@ -3,7 +3,7 @@ import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {
-    name: 'a mark releases all records, also those of producers that noticed the change later',
+    name: 'a sample releases all records, also those of producers that noticed the change later',
     file: 'broker/features/protection/rules/held-records.ts',
     find: '{ offset: highWatermark,',
     replace: '{ offset: Infinity,',
@@ -28,7 +28,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a coordinator that is away has no groups',
     file: 'broker/features/protection/topic-barrier.ts',
-    find: 'return void (this.#obstacle = readers);',
+    find: 'return void (this.#obstacle = lookup.reason);',
     replace: 'return [];',
     expects: /a group reads the records of a key out of order/,
     words: ['growth'],

@@ -81,9 +81,9 @@ scenario('an announcement of impossible partitions commits nothing', async (acto
 
 scenario('offsets of partitions that were announced but not added are not shown', async (actors) => {
   const group = await ReadingGroup.start(actors);
-  assert.equal(
+  assert.deepEqual(
     await actors.cluster.broker(1).protection.prepareGrowth([{ name: orders, count: 4 }], 5_000),
-    undefined,
+    { kind: 'stored' },
   );
   assert.equal(storedOffsets(actors, 3), 4);
   assert.deepEqual(await group.offsets(), [0]);

@@ -4,6 +4,8 @@
 // - A growth can add a removed partition again. It continues at its old end offset, in a later leader epoch.
 //
 // `usual` are the wrapped rules. `broker/host/replication/partition-rules.ts` defines each rule.
+//
+// See `docs/internals/folds.md#the-end-of-a-closed-partition`.
 
 import {
   closes,

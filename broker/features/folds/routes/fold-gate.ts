@@ -3,6 +3,8 @@
 // - A batch waits until it is certain which log takes it (`broker/features/folds/closed-partitions.ts`).
 // - A batch for a closed partition goes to the leader of its target (`append-folded.ts`). The response has the offset in the target.
 // - A closed partition refuses the forwarded writes of a mirror.
+//
+// See `docs/internals/folds.md#writes`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { isClosed, isInFold, writerName } from '../../../core/metadata/feature-records/fold.ts';

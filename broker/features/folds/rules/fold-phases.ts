@@ -3,8 +3,10 @@
 // A new controller can continue a fold, because the state of the fold is in the metadata. Only the timers of the grace period and the last
 // survey are in memory. A new controller starts these again, which can only make a phase longer.
 //
-// `common/protocol/fold.ts` explains the phases. `history` has an entry for each partition, and outlasts the fold. For example, a closed
-// partition is emptied at offset 500. Its `startOffset` becomes 500, and it continues there if a growth adds it again.
+// `history` has an entry for each partition, and outlasts the fold. For example, a closed partition is
+// emptied at offset 500. Its `startOffset` becomes 500, and it continues there if a growth adds it again.
+//
+// See `docs/internals/folds.md#phases`.
 
 import { everyWriter, type Fold } from '../../../../common/protocol/fold.ts';
 import type { SurveyFoldResponsePartition } from '../../../../common/protocol/generated/survey-fold.ts';

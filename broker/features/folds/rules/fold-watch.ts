@@ -1,5 +1,7 @@
 // The memory of the active controller for one fold: the last reports of the leaders, and the times from which the grace periods count. It
 // builds the questions of the next survey, and turns the responses into the findings from which `fold-phases.ts` decides.
+//
+// See `docs/internals/folds.md#phases`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { MonotonicMs, WallMs } from '../../../../common/base/brand.ts';

@@ -1,8 +1,10 @@
-// Unclean elections of *hidden* partitions: the closed partitions of a fold in the phase `gone`.
+// Unclean elections of closed partitions in the phase `gone`, in which a fold hides them.
 //
 // The ISR has deleted all their records, so an election can lose none. But a replica that was away may still have deleted or uncommitted
 // ones. They would block the end of the fold, and a growth would show them again. So each such election makes all replicas empty their logs.
 // A mirror has already done that when it followed the fold of its source.
+//
+// See `docs/internals/folds.md#the-end-of-a-closed-partition`.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Fold } from '../../../../common/protocol/fold.ts';

@@ -3,6 +3,8 @@
 //
 // The first fold of a cluster finalizes `caudal.fold.version`. So every node must support folds, and a node without this support cannot
 // join later.
+//
+// See `docs/internals/folds.md#phases`.
 
 import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';

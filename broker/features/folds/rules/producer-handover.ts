@@ -1,4 +1,6 @@
 // Encodes the state of idempotent producers, which the leaders of a closed partition and of its target hand over to each other.
+//
+// See `docs/internals/folds.md#writes`.
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { ProducerEntry } from '../../../core/partition/producer-state.ts';

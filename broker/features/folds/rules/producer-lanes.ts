@@ -8,6 +8,8 @@
 //
 // Consumers, tools, followers and the recovery treat these ids like any others. In the first fold of a topic, the lane is the index of the
 // closed partition. Each later fold uses new lanes, so a lane has no state from an earlier fold.
+//
+// See `docs/internals/folds.md#writes`.
 
 import { type Fold, laneSize } from '../../../../common/protocol/fold.ts';
 import {

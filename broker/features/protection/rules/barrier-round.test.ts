@@ -45,10 +45,15 @@ test('a barrier waits for groups that commit, if they have members or a recent c
 test('the groups must read a predecessor only up to the first end that it has reported', () => {
   const ends = new FinalEnds();
   const readers = [reader('fast', 100), reader('slow', 90)];
-  assert.equal(ends.obstacleIn(0, undefined, readers), 'the leader of partition 0 is not available');
-  assert.equal(
-    ends.obstacleIn(0, { firstOffset: 90, endOffset: 100 }, readers),
-    'group slow has not committed offset 100 of partition 0',
-  );
-  assert.equal(ends.obstacleIn(0, { firstOffset: 100, endOffset: 130 }, [reader('slow', 100)]), undefined);
+  assert.deepEqual(ends.progressIn(0, undefined, readers), {
+    kind: 'pending',
+    reason: 'the leader of partition 0 is not available',
+  });
+  assert.deepEqual(ends.progressIn(0, { firstOffset: 90, endOffset: 100 }, readers), {
+    kind: 'pending',
+    reason: 'group slow has not committed offset 100 of partition 0',
+  });
+  assert.deepEqual(ends.progressIn(0, { firstOffset: 100, endOffset: 130 }, [reader('slow', 100)]), {
+    kind: 'read',
+  });
 });

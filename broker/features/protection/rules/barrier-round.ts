@@ -1,5 +1,7 @@
-// The decisions in one round of an order barrier (`../topic-barrier.ts`): what the round may do, which groups count, and why the barrier
-// cannot end yet. A predecessor is a partition that had keys which another partition gets after the change.
+// The decisions in one round of an order barrier (`../topic-barrier.ts`): what the round may do, which groups
+// count, and why the barrier cannot end yet.
+//
+// See `docs/internals/protection.md#order-barriers`.
 
 import type { OrderBarrier } from '../../../../common/base/order-barrier.ts';
 import type { DescribeTopicReadersResponseGroup } from '../../../../common/protocol/generated/describe-topic-readers.ts';
@@ -67,6 +69,8 @@ const offsetOf = ({ offsets }: BarrierReader, partition: number): number => offs
 export const slowestOffset = (readers: readonly BarrierReader[], partition: number): number =>
   readers.reduce((lowest, one) => Math.min(lowest, offsetOf(one, partition)), 2 ** 52);
 
+type PredecessorProgress = { readonly kind: 'read' } | { readonly kind: 'pending'; readonly reason: string };
+
 /** The first end that each predecessor has reported in the stage `changed`. Its later records belong to keys that stay. */
 export class FinalEnds {
   readonly #ends = new Map<number, number>();
@@ -75,19 +79,24 @@ export class FinalEnds {
     return this.#ends.has(partition);
   }
 
-  /** Returns why this predecessor keeps the barrier from ending, if it does. `range` is undefined if its leader has not answered. */
-  obstacleIn(
+  /** `range` is undefined if the leader of the predecessor has not answered. */
+  progressIn(
     partition: number,
     range: UnreadRange | undefined,
     readers: readonly BarrierReader[],
-  ): string | undefined {
-    if (range === undefined) return `the leader of partition ${partition} is not available`;
+  ): PredecessorProgress {
+    if (range === undefined)
+      return { kind: 'pending', reason: `the leader of partition ${partition} is not available` };
     const end = this.#ends.get(partition) ?? range.endOffset;
     this.#ends.set(partition, end);
-    if (isReadUpTo(range, end)) return undefined;
+    if (isReadUpTo(range, end)) return { kind: 'read' };
     // Without a group, only the records that a mirror has not copied yet count as unread.
-    if (readers.length === 0) return `partition ${partition} is not copied up to offset ${end}`;
+    if (readers.length === 0)
+      return { kind: 'pending', reason: `partition ${partition} is not copied up to offset ${end}` };
     const slowest = readers.reduce((a, b) => (offsetOf(b, partition) < offsetOf(a, partition) ? b : a));
-    return `group ${slowest.groupId.slice(0, 255)} has not committed offset ${end} of partition ${partition}`;
+    return {
+      kind: 'pending',
+      reason: `group ${slowest.groupId.slice(0, 255)} has not committed offset ${end} of partition ${partition}`,
+    };
   }
 }

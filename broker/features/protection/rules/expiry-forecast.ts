@@ -5,8 +5,8 @@
 // only if its backlog has grown by more than a tolerance, and still grows. The tolerance follows from the falls that were seen and from
 // the room up to the limit. It is at most half of that room, so a group that stops is always warned in time.
 //
-// The *value* of a backlog is its age or its size, and each has a history of its own. A *fall* is the distance by which the value has
-// dropped below its peak. For example, a group that commits every 5 minutes has falls of 5 minutes, so its backlog may age by twice that.
+// The age and the size of a backlog each have their own history of values. For example, a group commits every
+// 5 minutes. The age of its backlog then falls 5 minutes below its peak, so it may grow by twice that.
 
 /** The records that a group has not read. */
 export interface BacklogSample {

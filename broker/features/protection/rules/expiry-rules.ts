@@ -1,5 +1,7 @@
 // Decides what happens to segments that have passed the retention of their topic (`../retention-decisions.ts`). Two things can delay their
 // deletion: the hold of a group in `caudal.retention.keep.for`, and a coordinator that has not stored what its groups lose.
+//
+// See `docs/internals/protection.md#retention`.
 
 import type { TopicConfig } from '../../../core/config/config-tables.ts';
 import type { RetentionLimits } from './expiry-forecast.ts';

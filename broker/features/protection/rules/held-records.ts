@@ -1,12 +1,11 @@
 // The records of a partition that an order barrier withholds from consumers.
 //
-// A producer that does not know the new number of partitions still writes to the old ones, so no single offset divides old records from new
-// ones. Each replica therefore takes marks at intervals. A mark has the high watermark of this partition, and the end offsets that its
-// predecessors had afterwards. The predecessors are the partitions from which it gets keys. A record below the mark can only follow records
-// below these ends. It is released when all groups have read them.
+// A producer with old metadata still writes to the old partitions, so no single offset divides old records
+// from new ones. Each replica therefore samples its high watermark at intervals, and then the end offsets of
+// its predecessors. The records below that high watermark are released when all groups have reached these
+// ends.
 //
-// For example, a topic grows from 2 to 4 partitions, so 0 is the predecessor of 2. Partition 2 has the high watermark 10, and then
-// partition 0 ends at 500. The offsets below 10 are released when all groups have reached 500 in partition 0.
+// See `docs/internals/protection.md#order-barriers`.
 
 import { assert } from '../../../../common/base/assert.ts';
 
@@ -16,13 +15,13 @@ export interface UnreadRange {
   readonly endOffset: number;
 }
 
-interface Mark {
+interface OffsetSample {
   readonly offset: number;
   readonly ends: readonly number[];
 }
 
-/** Above this number of marks, a new mark replaces the newest one. */
-const marksMax = 64;
+/** Above this number of samples, a new sample replaces the newest one. */
+const samplesMax = 64;
 
 /** A new leader may have a shorter log than the one that gave the end. */
 export const isReadUpTo = ({ firstOffset, endOffset }: UnreadRange, end: number): boolean =>
@@ -30,7 +29,7 @@ export const isReadUpTo = ({ firstOffset, endOffset }: UnreadRange, end: number)
 
 export class HeldRecords {
   #from: number;
-  #marks: Mark[] = [];
+  #samples: OffsetSample[] = [];
 
   constructor(from: number) {
     this.#from = from;
@@ -43,20 +42,20 @@ export class HeldRecords {
 
   /** `unread` has a range for each predecessor. They must have been asked after `highWatermark` was read. */
   advance(highWatermark: number, unread: readonly UnreadRange[]): void {
-    if (highWatermark > (this.#marks.at(-1)?.offset ?? this.#from)) {
-      if (this.#marks.length === marksMax) this.#marks.pop();
-      this.#marks.push({ offset: highWatermark, ends: unread.map(({ endOffset }) => endOffset) });
+    if (highWatermark > (this.#samples.at(-1)?.offset ?? this.#from)) {
+      if (this.#samples.length === samplesMax) this.#samples.pop();
+      this.#samples.push({ offset: highWatermark, ends: unread.map(({ endOffset }) => endOffset) });
     }
     assert(
-      unread.length > 0 && this.#marks.every(({ ends }) => ends.length === unread.length),
-      'a mark is compared with each predecessor',
+      unread.length > 0 && this.#samples.every(({ ends }) => ends.length === unread.length),
+      'a sample is compared with each predecessor',
     );
-    const passed = this.#marks.findLastIndex(({ ends }) =>
+    const passed = this.#samples.findLastIndex(({ ends }) =>
       ends.every((end, index) => isReadUpTo(unread[index]!, end)),
     );
-    const from = this.#marks[passed]?.offset ?? this.#from;
+    const from = this.#samples[passed]?.offset ?? this.#from;
     assert(from >= this.#from, 'a released record stays released');
     this.#from = from;
-    this.#marks = this.#marks.slice(passed + 1);
+    this.#samples = this.#samples.slice(passed + 1);
   }
 }

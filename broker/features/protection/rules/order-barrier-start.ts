@@ -2,6 +2,8 @@
 //
 // New records wait for old ones in other partitions. Two changes are refused, because partitions would wait for each other: a number that
 // is neither a multiple nor a divisor, and a change during the barrier of the one before.
+//
+// See `docs/internals/protection.md#order-barriers`.
 
 import {
   barrierConfig,

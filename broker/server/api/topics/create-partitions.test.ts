@@ -140,9 +140,10 @@ test('all parts of a request share one time limit for the group coordinators', a
   const timers = new SimTimers();
   const time = { nowMs: 0 };
   const waits: number[] = [];
-  const prepareGrowth = async (_: unknown, waitMs: number): Promise<undefined> => {
+  const prepareGrowth = async (_: unknown, waitMs: number): Promise<{ kind: 'stored' }> => {
     waits.push(waitMs);
     time.nowMs += 2_000;
+    return { kind: 'stored' };
   };
   const route = afterGroupsKnow(
     createPartitionsRoute(fixture),

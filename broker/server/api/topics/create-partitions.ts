@@ -72,12 +72,14 @@ export function createPartitionsRoute({
 const waitMsOf = ({ timeoutMs }: CreatePartitionsRequest): number =>
   Math.min(10_000, Math.max(1_000, timeoutMs / 2));
 
+type GrowthOffsets = { readonly kind: 'stored' } | { readonly kind: 'unavailable'; readonly reason: string };
+
 interface GrowthPreparation {
-  /** Resolves with the reason if a group could not get its offsets within `waitMs`. */
+  /** Gives the groups their offsets for the new partitions, within `waitMs`. */
   prepareGrowth(
     topics: readonly CreatePartitionsRequest['topics'][number][],
     waitMs: number,
-  ): Promise<string | undefined>;
+  ): Promise<GrowthOffsets>;
 }
 
 /** Passes a request to `command` when the groups of its topics have offsets for the new partitions. */
@@ -98,7 +100,7 @@ export function afterGroupsKnow(
       // The check and the execution each place all new partitions. Other requests are served between them.
       await afterNextTurn(timers);
       const endMs = clock.monotonic() + waitMsOf(request);
-      let reason: string | undefined;
+      let offsets: GrowthOffsets = { kind: 'stored' };
       // Each shard of the coordinator looks at each topic.
       for (const [at, part] of commandParts(
         topics,
@@ -106,14 +108,15 @@ export function afterGroupsKnow(
         () => 1,
       ).entries()) {
         if (at > 0) await timers.budget.nextSlice();
-        reason = await groups.prepareGrowth(part, endMs - clock.monotonic());
-        if (reason !== undefined) break;
+        offsets = await groups.prepareGrowth(part, endMs - clock.monotonic());
+        if (offsets.kind === 'unavailable') break;
       }
-      const message = `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;
+      const messageOf = (reason: string): string =>
+        `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;
       const { results, throttleTimeMs } =
-        reason === undefined
+        offsets.kind === 'stored'
           ? await execute({ topics })
-          : refused({ topics }, codes.REQUEST_TIMED_OUT, message);
+          : refused({ topics }, codes.REQUEST_TIMED_OUT, messageOf(offsets.reason));
       const byName = new Map(results.map((result) => [result.name, result]));
       return { throttleTimeMs, results: checked.results.map((result) => byName.get(result.name) ?? result) };
     },
