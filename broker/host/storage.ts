@@ -3,14 +3,12 @@
 import { brokerId, type Uuid } from '../../common/base/brand.ts';
 import type { ConfigCache } from '../core/config/config-cache.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
-import { identityFileName, LogDirError, type LogDirIdentity, openLogDir } from '../log/files/log-dir.ts';
-import { removeOldestEntry } from '../log/kept/entry-files.ts';
+import { identityFileName, type LogDirIdentity, openLogDir } from '../log/files/log-dir.ts';
 import { closeLogStore } from '../log/recovery/store-open.ts';
-import { type FolderPlace, isNoSpace } from '../../common/port/disk.ts';
+import type { FolderPlace } from '../../common/port/disk.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { openPartitionLogs, type PartitionLogs, type PartitionLogsOptions } from './partition-logs.ts';
-import { metadataFolderName } from './metadata-log/metadata-folder.ts';
-import { removeReserve } from './metadata-log/metadata-reserve.ts';
+import { withSpace } from './start-space.ts';
 import type { ClusterLink } from './cluster-link.ts';
 
 export interface StorageOptions {
@@ -50,26 +48,6 @@ export interface OpenedStorage {
   readonly cluster: ClusterLink;
 }
 
-/**
- * Opens the storage. When the disk is full, the start uses the reserve of the metadata log: the broker can then serve its data, and
- * topics can be deleted. If that is not enough, kept records go.
- * Rejects with LogDirError, MetadataLogError, WalDamagedError, DamagedLogError and DiskError.
- */
-export async function openStorage(options: StorageOptions): Promise<OpenedStorage> {
-  const { ports, directory } = options;
-  for (let withoutReserve = false; ; withoutReserve = true) {
-    try {
-      return await open(options, withoutReserve);
-    } catch (error) {
-      const reason = error instanceof LogDirError ? error.cause : error;
-      if (!isNoSpace(reason)) throw error;
-      if (removeReserve(ports.disk, `${directory}/${metadataFolderName}`))
-        ports.logger.warn('the disk is full; the start uses the reserve of the metadata log', { directory });
-      else if (!removeOldestEntry({ ...ports, directory })) throw error;
-    }
-  }
-}
-
 const progressIntervalMs = 5_000;
 
 /** Opens the partition logs, and logs the progress of a slow recovery. */
@@ -94,31 +72,41 @@ async function openWithProgress(
   }
 }
 
-async function open(options: StorageOptions, withoutReserve: boolean): Promise<OpenedStorage> {
+/**
+ * Opens the storage. On a full disk, each step is repeated alone: a node cannot join its quorum twice.
+ * Rejects with LogDirError, MetadataLogError, WalDamagedError, DamagedLogError and DiskError.
+ */
+export async function openStorage(options: StorageOptions): Promise<OpenedStorage> {
   const { ports, directory, configs } = options;
-  const { identity, lock } = await openLogDir(ports.disk, {
-    path: directory,
-    nodeId: brokerId(options.nodeId),
-    clusterId: options.clusterId,
-    newUuid: () => ports.random.uuid(),
-  });
+  const { identity, lock } = await withSpace(options, () =>
+    openLogDir(ports.disk, {
+      path: directory,
+      nodeId: brokerId(options.nodeId),
+      clusterId: options.clusterId,
+      newUuid: () => ports.random.uuid(),
+    }),
+  );
   let cluster: ClusterLink | undefined;
   try {
     const ignoresCase = ports.disk.exists(`${directory}/${identityFileName.toUpperCase()}`);
-    options.restoreMetadata?.(identity);
-    cluster = await options.openMetadata(identity, withoutReserve, lock.place);
-    const restoring = options.restoreLogs?.(identity, cluster.metadata.image());
-    if (restoring !== undefined) await restoring;
-    let fail: (error: Error) => void = options.onDiskFailure;
-    const opened = await openWithProgress({
-      ports,
-      directory,
-      image: cluster.metadata.image(),
-      configs,
-      removed: cluster.removedTopics,
-      onStep: options.onRecoveryStep,
-      onWalFailure: (error) => fail(error),
+    cluster = await withSpace(options, (withoutReserve) => {
+      options.restoreMetadata?.(identity);
+      return options.openMetadata(identity, withoutReserve, lock.place);
     });
+    const { metadata, removedTopics } = cluster;
+    await withSpace(options, async () => options.restoreLogs?.(identity, metadata.image()));
+    let fail: (error: Error) => void = options.onDiskFailure;
+    const opened = await withSpace(options, () =>
+      openWithProgress({
+        ports,
+        directory,
+        image: metadata.image(),
+        configs,
+        removed: removedTopics,
+        onStep: options.onRecoveryStep,
+        onWalFailure: (error) => fail(error),
+      }),
+    );
     fail = (error) => {
       opened.store.goOffline(error);
       options.onDiskFailure(error);

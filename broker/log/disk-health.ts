@@ -6,6 +6,7 @@
 
 import { DiskError } from '../../common/port/disk.ts';
 import type { FolderContext } from './files/folder-changes.ts';
+import { type MarginContext, SpaceMargin } from './space-margin.ts';
 import type { WriteAheadLog } from './wal/write-ahead-log.ts';
 
 /** `full`: appends are rejected until the disk has space. `offline`: no writes until a restart. */
@@ -24,6 +25,9 @@ const spaceTestBytes = 4 << 20;
 export const noSpaceForWal = (directory: string): DiskError =>
   new DiskError('no-space', directory, 'ENOSPC: no space left on device for another write-ahead file');
 
+export const noSpaceForRecords = (directory: string): DiskError =>
+  new DiskError('no-space', directory, 'ENOSPC: no space left on device for records');
+
 export const diskOffline = (directory: string): DiskError =>
   new DiskError('io', directory, 'the disk is offline');
 
@@ -33,16 +37,22 @@ export class DiskHealth {
   readonly #context: FolderContext;
   readonly #wal: WriteAheadLog;
   readonly #listener: DiskListener;
+  readonly margin: SpaceMargin;
   #state: DiskState = 'online';
   /** Why the state last changed. */
   reason = '';
   /** The broker stops. All further writes are rejected. */
   isClosed = false;
 
-  constructor(context: FolderContext, wal: WriteAheadLog, listener: DiskListener) {
+  constructor(context: FolderContext & MarginContext, wal: WriteAheadLog, listener: DiskListener) {
     this.#context = context;
     this.#wal = wal;
+    this.margin = new SpaceMargin(context);
     this.#listener = listener;
+    wal.writes.onNoSpace = (error) => {
+      context.logger.warn('the write-ahead log waits for space', { directory: context.directory });
+      this.onWriteFailure(error);
+    };
   }
 
   get state(): DiskState {
@@ -63,8 +73,8 @@ export class DiskHealth {
   #hasSpace(): boolean {
     if (this.#wal.isStalled) return false;
     try {
-      const { freeBytes, totalBytes } = this.#context.disk.space(this.#context.directory);
-      return freeBytes >= Math.min(spaceTestBytes, totalBytes / 16);
+      const { freeBytes, totalBytes, marginBytes = 0 } = this.#context.disk.space(this.#context.directory);
+      return freeBytes - marginBytes >= Math.min(spaceTestBytes, totalBytes / 16);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       return false;
@@ -72,6 +82,7 @@ export class DiskHealth {
   }
 
   onWriteFailure(error: DiskError): void {
+    this.margin.invalidate();
     if (error.code === 'no-space') this.#setState('full', error.message);
     else this.goOffline(error);
   }
@@ -85,6 +96,8 @@ export class DiskHealth {
   async findSpace(): Promise<void> {
     const { disk, directory } = this.#context;
     const path = `${directory}/${spaceTestName}`;
+    this.#wal.writes.resume();
+    if (this.margin.usableBytes() < spaceTestBytes) return;
     try {
       (await disk.preallocate(path, spaceTestBytes)).close();
       disk.remove(path);

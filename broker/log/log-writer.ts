@@ -12,7 +12,7 @@
 import type { Offset } from '../../common/base/brand.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import { DirtyLogs } from './dirty-logs.ts';
-import { type DiskHealth, noSpaceForWal } from './disk-health.ts';
+import { type DiskHealth, noSpaceForRecords, noSpaceForWal } from './disk-health.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
 import type { StoredPartition, WritePath } from './stored-partition.ts';
 import type { WalBypass } from './wal-bypass.ts';
@@ -33,6 +33,8 @@ export class LogWriter {
   readonly #health: DiskHealth;
   readonly dirty: DirtyLogs = new DirtyLogs();
   durableBytes = 0;
+  /** The logs of this turn whose batches would take the last space of the disk. */
+  readonly #refused = new Set<StoredPartition>();
 
   constructor(store: WrittenStore, health: DiskHealth) {
     this.#store = store;
@@ -65,6 +67,10 @@ export class LogWriter {
   #logAhead(stored: StoredPartition): WritePath {
     const { acksAfter, log, walClient } = stored;
     stored.cover.noteEpoch();
+    if (!this.#health.margin.admits(log.pendingBytes)) {
+      this.#refused.add(stored);
+      return 'none';
+    }
     if (acksAfter === 'checkpoint') this.durableBytes += log.pendingBytes;
     if (acksAfter !== 'wal' || this.#health.state === 'offline' || this.#health.isClosed) return 'none';
     const path = this.#store.bypass.pathOf(stored);
@@ -84,6 +90,7 @@ export class LogWriter {
     const { log } = stored;
     const before = log.writtenOffset;
     try {
+      if (this.#refused.delete(stored)) throw noSpaceForRecords(log.directory);
       this.#health.requireWritable(log.directory);
       // Batches in a segment but not in the write-ahead log would leave a gap there.
       if (stored.acksAfter === 'wal' && stored.path === 'none')

@@ -27,6 +27,13 @@ const fillBytes = 1 << 20;
 /** A durable write waits behind a running sync. One sync of a whole write-ahead file would stop all producers for tens of milliseconds. */
 const fillBytesPerSync = 4 << 20;
 
+/** More than the reserve of the metadata log, so that records cannot take its space when it is released. */
+const usualMarginBytes = 2 << 20;
+/** The types of btrfs and ZFS in statfs(2). An overwrite needs new blocks there. */
+const copyOnWriteTypes: readonly number[] = [0x9123683e, 0x2fc12fc1];
+/** The default size of the whole write-ahead log. */
+const copyOnWriteMarginBytes = 256 << 20;
+
 /** Reusable buffer in which most small files fit. Reading into it takes half as long as `fs.readFileSync`. */
 const smallFile = new Uint8Array(16 << 10);
 
@@ -98,7 +105,12 @@ export const nodeDisk: Disk = {
     const stats = withDiskErrors(path, () => fs.statfsSync(path));
     // Blocks are counted in `frsize`, which older Nodes lack. On virtiofs, `bsize` is 256 times as large.
     const unitBytes = stats.frsize || stats.bsize;
-    return { totalBytes: stats.blocks * unitBytes, freeBytes: stats.bavail * unitBytes };
+    const totalBytes = stats.blocks * unitBytes;
+    const marginBytes = Math.min(
+      totalBytes / 32,
+      copyOnWriteTypes.includes(stats.type) ? copyOnWriteMarginBytes : usualMarginBytes,
+    );
+    return { totalBytes, freeBytes: stats.bavail * unitBytes, marginBytes };
   },
 };
 

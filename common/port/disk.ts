@@ -93,6 +93,8 @@ export interface DirectoryLock {
 export interface DiskSpace {
   readonly totalBytes: number;
   readonly freeBytes: number;
+  /** Records must leave so many bytes free on this file system. Default: 0. */
+  readonly marginBytes?: number;
 }
 
 export interface Disk {

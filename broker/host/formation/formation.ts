@@ -11,6 +11,7 @@ import { PeerPool } from '../../../common/peer/peer-pool.ts';
 import { addressOf, type Endpoint } from '../../../common/port/network.ts';
 import { sleep, type TimerHandle } from '../../../common/port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
+import { withSpace } from '../start-space.ts';
 import {
   type FormationRules,
   type FormationStep,
@@ -27,7 +28,7 @@ export type RestoreFounder = (
 ) => Promise<void>;
 
 export interface FormationOptions extends Omit<FormationRules, 'wantsRestore'> {
-  readonly ports: Pick<BrokerPorts, 'disk' | 'network' | 'timers' | 'random' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'crc32c' | 'disk' | 'network' | 'timers' | 'random' | 'logger'>;
   /** The data folder. */
   readonly directory: string;
   readonly nodeId: BrokerId;
@@ -102,7 +103,7 @@ export class Formation {
       }
     }
     const request = { path, nodeId, clusterId, newUuid, ...(newIdentity && { newIdentity }) };
-    const { identity, lock } = await openLogDir(ports.disk, request);
+    const { identity, lock } = await withSpace(this.#options, () => openLogDir(ports.disk, request));
     lock.release();
     this.#directoryId = identity.directoryId;
     this.#clusterId = identity.clusterId;

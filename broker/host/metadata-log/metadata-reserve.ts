@@ -6,23 +6,23 @@ const fileName = 'reserve';
 
 export class MetadataReserve {
   readonly #disk: Disk;
+  readonly #folder: string;
   readonly #path: string;
   readonly #bytes: number;
-  #held = false;
 
   constructor(disk: Disk, folder: string, bytes: number) {
     this.#disk = disk;
+    this.#folder = folder;
     this.#path = `${folder}/${fileName}`;
     this.#bytes = bytes;
   }
 
   /** Allocates the reserve if needed. A disk without room for it is no error. */
   async take(): Promise<void> {
-    if (this.#held || this.#bytes === 0) return;
+    if (this.#bytes === 0 || this.#disk.exists(this.#path)) return;
     try {
       const file = await this.#disk.preallocate(this.#path, this.#bytes);
       file.close();
-      this.#held = true;
     } catch (error) {
       if (!isNoSpace(error)) throw error;
     }
@@ -30,14 +30,11 @@ export class MetadataReserve {
 
   /** Frees the reserve. Returns false when there was none. */
   giveUp(): boolean {
-    if (!this.#held) return false;
-    this.#held = false;
-    this.#disk.remove(this.#path);
-    return true;
+    return removeReserve(this.#disk, this.#folder);
   }
 }
 
-/** Removes the reserve of a log that is not open. Returns false when there was none. */
+/** Removes the reserve of a log, which may be open. Returns false when there was none. */
 export function removeReserve(disk: Disk, folder: string): boolean {
   const path = `${folder}/${fileName}`;
   if (!disk.exists(path)) return false;

@@ -11,6 +11,7 @@ import { type Disk, DiskError, isNoSpace } from '../../../common/port/disk.ts';
 import { readTextIfAny, replaceFile } from '../files/atomic-file.ts';
 import { type Damage, DamagedPartitions } from '../damaged-partitions.ts';
 import { Checkpointer, logStartCheckpointName, recoveryPointCheckpointName } from '../checkpointer.ts';
+import { noSpaceForWal } from '../disk-health.ts';
 import { keptFolderName } from '../kept/entry-files.ts';
 import { isCompacted, type LogConfig } from '../log-config.ts';
 import { type LoggedTruncations, readLoggedTruncations } from './logged-truncations.ts';
@@ -287,7 +288,16 @@ async function forgetAbsent({ store, options, points, unknown, damaged }: Openin
     ({ topicId, partition }) =>
       store.byTopicId(topicId, partition) === undefined && !options.removed.has(topicId),
   );
-  await Promise.all(absent.map(({ topicId, partition }) => store.forget(topicId, partition)));
+  await new Promise((resolve, reject) => {
+    // Only a running broker repeats a write that has found no space.
+    store.subscribeToState(() => {
+      if (store.state === 'full') reject(noSpaceForWal(store.context.directory));
+    });
+    Promise.all(absent.map(({ topicId, partition }) => store.forget(topicId, partition))).then(
+      resolve,
+      reject,
+    );
+  });
 }
 
 const folderOf = (log: PartitionLog): string | undefined => (log.hasFolder ? log.directory : undefined);

@@ -7,6 +7,7 @@
 // - `onDurable(nextOffset)` is called at most once per client and group, in order. Truncated batches are never reported, even if
 //   they were in flight.
 // - A failed write is final. `onFailure` is called once, nothing is retried or reported after it, and later calls do nothing.
+//   Only a write that finds no space is repeated (wal-writes.ts).
 // - When the ring is full of live data, groups wait until `release` frees a file. If only more disk space can help, `isStalled` is
 //   true. Callers must then reject writes at once, since they might wait forever.
 // - A file with a truncation, start offset or drop is freed only by a checkpoint that began after it (`mark`). Otherwise truncated
@@ -38,6 +39,7 @@ import { WalHistory, walKey } from './wal-history.ts';
 import { WalMemory } from './wal-reader.ts';
 import { scanRing, type WalScan } from './wal-recovery.ts';
 import { reservedBytes, type WalLimits, WalRing } from './wal-ring.ts';
+import { WalWrites } from './wal-writes.ts';
 
 export interface WalOptions {
   readonly disk: Disk;
@@ -83,6 +85,7 @@ export class WriteAheadLog {
   #open: WalGroup;
   readonly #queue: WalGroup[] = [];
   readonly buffers: WalGroupPool;
+  readonly writes: WalWrites = new WalWrites(() => this.#state === 'open');
   #inFlight = false;
   /** The durable group whose clients are being notified. */
   #reporting: WalGroup | undefined;
@@ -268,16 +271,16 @@ export class WriteAheadLog {
   hasRoom(bytes: number, batches: number): boolean {
     const entries = batches * (appendEntryBytes + headBytes);
     if (this.#isShort(bytes) && this.#ring.live.length <= 1) return false;
-    if (!this.#growth.canHold(bytes + entries)) return false;
+    if (this.writes.isOutOfSpace || !this.#growth.canHold(bytes + entries)) return false;
     return this.#pendingBytes + bytes + entries <= this.#options.limits.pendingBytesMax;
   }
 
   /**
    * True if new entries might never become durable: the only file has no room for a group, and the disk has no space for another.
-   * No checkpoint helps then. This is known before anything has to wait.
+   * No checkpoint helps then. This is known before anything has to wait. Also true while a write waits for space.
    */
   get isStalled(): boolean {
-    return this.#isShort(0) && this.#ring.live.length <= 1;
+    return this.writes.isOutOfSpace || (this.#isShort(0) && this.#ring.live.length <= 1);
   }
 
   /** True if `bytes` more would have to wait for a checkpoint, because the disk has no space for another file. */
@@ -354,6 +357,7 @@ export class WriteAheadLog {
       this.#commitAsked = true;
       this.#state = 'closing';
     }
+    this.writes.resume();
     const idle = new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
     this.#pump();
     await idle;
@@ -475,10 +479,14 @@ export class WriteAheadLog {
       { ...header, sequence: this.#sequence + 1, ringId: this.#ringId },
       this.#options.crc32c,
     );
-    return active.file.writeDurable(bytes, active.position).then(() => {
+    const { file, position } = active;
+    const onWritten = (): void => {
       this.#sequence++;
       ring.written(header, bytes.byteLength);
-    });
+    };
+    return file
+      .writeDurable(bytes, position)
+      .then(onWritten, (error: unknown) => this.writes.repeat(file, bytes, position, error).then(onWritten));
   }
 
   /** Writes a group without entries. Only its header matters. */

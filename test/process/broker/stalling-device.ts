@@ -1,5 +1,5 @@
 /**
- * An ext4 or XFS file system on a block device that can stall. The device is a loop device. Its image is in another file system, which is frozen
+ * An ext4, XFS or btrfs file system on a block device that can stall. The device is a loop device. Its image is in another file system, which is frozen
  * for a stall. So all writes wait, also those of the journal. It needs Linux and root.
  */
 import { spawn } from 'node:child_process';
@@ -13,6 +13,7 @@ const fileSystems = {
   ext4: { megabytes: 256, format: ['-b', '4096', '-O', 'has_journal'], options: 'loop' },
   // XFS needs 300 MB, and refuses a copy with the id of a mounted file system.
   xfs: { megabytes: 320, format: [], options: 'loop,nouuid' },
+  btrfs: { megabytes: 320, format: [], options: 'loop' },
 } as const;
 
 type FileSystemName = keyof typeof fileSystems;

@@ -214,3 +214,24 @@ test('a disk stays full while only small writes fit, and is online with the firs
   await write(fixture);
   assert.deepEqual(states, ['full', 'online']);
 });
+
+test('an overwrite without space is acknowledged only after its repeat, and then survives a power cut', async () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const fixture = await start(new Prng(seed), ['a']);
+    const { disk, opened } = fixture.life;
+    const stored = fixture.stored[0]!;
+    const findSpace = (): Promise<void> => opened.store.findSpace().then(() => settle(12));
+    await write(fixture);
+    disk.faults.refusesOverwrites = true;
+    await write(fixture);
+    await findSpace();
+    await write(fixture);
+    assert.deepEqual([opened.store.state, stored.durableOffset, stored.log.logEndOffset], ['full', 1, 2]);
+    disk.faults.refusesOverwrites = false;
+    await findSpace();
+    await findSpace();
+    assert.deepEqual([opened.store.state, stored.durableOffset], ['online', 2]);
+    const next = await boot(disk.survivor(fixture.prng), fixture.topics, fixture.prng);
+    assert.equal(next.opened.store.get('a', 0)!.log.logEndOffset, 2, `seed ${seed}`);
+  }
+});

@@ -7,6 +7,8 @@ import type { SimInode } from './sim-inode.ts';
 
 /** Faults of calls on a file. Probabilities are per call. */
 export interface FileFaults {
+  /** Durable writes find no space after a part of their bytes, as on a full btrfs. */
+  refusesOverwrites?: boolean;
   /** A read returns one flipped bit. */
   readBitFlip: number;
   /** After a write, one dirty page is written to the device. */
@@ -105,11 +107,13 @@ export class SimDiskFile implements DiskFile {
     const write = { bytes, position };
     this.#inode.inFlight.add(write);
     await disk.wait('write-durable', bytes.byteLength);
-    if (disk.faults.writeFailures > 0) {
-      disk.faults.writeFailures--;
+    const isFull = disk.faults.refusesOverwrites === true;
+    if (isFull || disk.faults.writeFailures > 0) {
+      if (!isFull) disk.faults.writeFailures--;
       const arrived = disk.prng.below(bytes.byteLength + 1);
       this.#inode.writeThrough({ bytes: bytes.subarray(0, arrived), position });
       this.#inode.inFlight.delete(write);
+      if (isFull) throw new DiskError('no-space', this.path, `ENOSPC: ${this.path}`);
       throw new DiskError('io', this.path, `EIO: ${this.path}`);
     }
     const forget = (): boolean => this.#inode.inFlight.delete(write);
