@@ -14,7 +14,7 @@ import { ControllerHost } from '../host/controller/controller-host.ts';
 import { MetadataPublisher } from '../host/metadata/metadata-view.ts';
 import { MetadataLog } from '../host/metadata-log/metadata-log.ts';
 import { readTextIfAny } from '../log/files/atomic-file.ts';
-import { logStartCheckpointName, recoveryPointCheckpointName } from '../log/checkpointer.ts';
+import { logStartCheckpointName, recoveryPointCheckpointName } from '../log/files/offset-checkpoint.ts';
 import {
   identityFileName,
   parseProperties,

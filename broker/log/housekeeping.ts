@@ -2,10 +2,11 @@
 // expiry of producers. Each task is a plain method; the host schedules them.
 
 import type { Offset } from '../../common/base/brand.ts';
-import { DiskError, isNoSpace } from '../../common/port/disk.ts';
+import { DiskError } from '../../common/port/disk.ts';
 import type { Checkpointer } from './checkpointer.ts';
 import { CorruptLogError } from './corrupt-log.ts';
-import { remembersDeleted, syncSnapshots } from './local-start.ts';
+import { expireProducers } from './producers/producer-expiry.ts';
+import { securedEnd } from './producers/snapshot-rules.ts';
 import type { LogStore } from './log-store.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { expiredSegments, type RetentionFacts } from './retention.ts';
@@ -194,9 +195,9 @@ export class Housekeeping {
         Math.min(limit, log.localStartOffset) as Offset,
         'retention',
       );
+    if (!isOutdated()) await expireProducers(this.#store, stored, this.#limits.producerIdExpirationMs());
     if (isOutdated()) return 0;
     const now = this.#store.context.clock.wall();
-    log.producers.expire(now, this.#limits.producerIdExpirationMs());
     const facts = factsOf(log, limit);
     const count = expiredSegments(facts, now);
     // Segments that only wait for a checkpoint get one soon.
@@ -207,16 +208,14 @@ export class Housekeeping {
     if (count === 0) return 0;
     const start = log.segments[count]!.baseOffset as Offset;
     await this.#store.deleteRecordsBefore(stored, start, 'retention');
-    if (!log.closed && remembersDeleted(stored))
-      await syncSnapshots(stored).catch((error: unknown) => {
-        // A full disk needs the space of these segments.
-        if (!isNoSpace(error)) throw error;
-      });
-    if (log.closed || log.segments[count]?.baseOffset !== start) return 0;
-    const paths = log.dropSegments(count);
+    const end = await securedEnd(this.#store, stored, start);
+    if (end < start) this.#retentionDue.set(stored, permit);
+    const dropped = log.segmentIndexFor(end);
+    if (isOutdated() || dropped === 0) return 0;
+    const paths = log.dropSegments(dropped);
     stored.checkpointDue = true;
     this.#store.deletions.addFiles(paths, now + log.config.fileDeleteDelayMs);
-    return count;
+    return dropped;
   }
 
   /** Finds the newest timestamp of each segment from an earlier run, in its last index entries. */

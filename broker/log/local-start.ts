@@ -4,7 +4,7 @@
 import { assert } from '../../common/base/assert.ts';
 import type { Offset } from '../../common/base/brand.ts';
 import { createLocalStart, removeLocalStarts } from './files/local-start-file.ts';
-import { fileNames, removeSnapshots, snapshotOffsets, snapshotPath } from './files/snapshot-files.ts';
+import { fileNames } from './files/snapshot-files.ts';
 import type { LogStore } from './log-store.ts';
 import type { StoredPartition } from './stored-partition.ts';
 
@@ -18,7 +18,7 @@ export async function dropUploaded(store: LogStore, stored: StoredPartition, off
   createLocalStart(log.context, offset);
   log.advanceLocalStart(offset);
   // A truncation would continue such a snapshot without the dropped batches, and could miss the end of a transaction.
-  removeSnapshots(log.context, fileNames(log.context), (at) => at < offset);
+  for (const at of log.snapshots.offsets.filter((one) => one < offset)) log.snapshots.remove(at);
   const { truncations } = log;
   await log.context.disk.syncDirectory(log.directory);
   if (log.closed || log.truncations !== truncations || store.isClosed) return;
@@ -26,30 +26,4 @@ export async function dropUploaded(store: LogStore, stored: StoredPartition, off
   stored.checkpointDue = true;
   removeLocalStarts(log.context, fileNames(log.context), (at) => at < offset);
   await store.deletions.run(store.context.clock.wall());
-}
-
-/** True if a producer could retry a deleted batch. Once its segment is gone, only a snapshot knows that batch. */
-export const remembersDeleted = ({ log }: StoredPartition): boolean =>
-  Iterator.from(log.producers.entries()).some(
-    ({ batches }) => (batches[0]?.lastOffset ?? Infinity) < log.logStartOffset,
-  );
-
-/**
- * Must precede a drop after which the segments cannot rebuild the producers. Until then, checkpoints do not sync the snapshots.
- * It does not wait for a checkpoint, because a full disk may have no room for one. Rejects with DiskError.
- */
-export async function syncSnapshots({ log }: StoredPartition): Promise<void> {
-  const { disk } = log.context;
-  const offsets = snapshotOffsets(fileNames(log.context));
-  for (const offset of offsets) {
-    const path = snapshotPath(log.directory, offset);
-    if (log.closed || !disk.exists(path)) continue;
-    const file = disk.open(path, 'create');
-    try {
-      await file.sync();
-    } finally {
-      file.close();
-    }
-  }
-  if (offsets.length > 0 && !log.closed) await disk.syncDirectory(log.directory);
 }

@@ -86,15 +86,24 @@ export class LogTruncator {
         (files) => {
           const { logEndOffset } = log;
           stored.durableOffset = Math.min(stored.durableOffset, logEndOffset) as Offset;
-          if ((stored.snapshotOffset ?? -1) > logEndOffset) stored.snapshotOffset = undefined;
           this.#onRemoved(stored, logEndOffset, files);
         },
         place,
       );
       // A checkpoint must not store a state that is half rebuilt.
-      if (log.producers.size > 0)
-        await rebuildProducers(log, stored.snapshotOffset === -1 ? log.recoveryPoint : undefined);
+      if (log.producers.size > 0 && !log.closed) await this.#rebuildProducers(stored);
+      // A recovery trusts all snapshots up to the log start, so a removed one must not return after the start has moved.
+      if (!log.closed) await store.context.disk.syncDirectory(log.directory);
     });
+  }
+
+  async #rebuildProducers({ log, hadNoProducers }: StoredPartition): Promise<void> {
+    const { producers } = log;
+    const known = new Set(Array.from(producers.entries(), ({ producerId }) => producerId));
+    const removesReset = (producers.reset?.markerOffset ?? -1) >= log.logEndOffset;
+    await rebuildProducers(log, hadNoProducers ? log.recoveryPoint : undefined);
+    // The others have expired, unless a reset marker had removed them.
+    if (!removesReset) producers.retainOnly(known);
   }
 
   /**
@@ -130,7 +139,7 @@ export class LogTruncator {
       });
       if (log.closed) return;
       const files = restartLog(log, offset);
-      stored.snapshotOffset = undefined;
+      stored.hadNoProducers = false;
       stored.durableOffset = offset;
       this.#onRemoved(stored, 0 as Offset, files);
       if (resumption === undefined) return;
@@ -200,6 +209,9 @@ export class LogTruncator {
     if (from <= stored.log.logStartOffset) stored.compactionEnd = 0;
     stored.syncedOffset = Math.min(stored.syncedOffset, from);
     stored.coveredOffset = Math.min(stored.coveredOffset, from);
+    stored.coveredEnd = Math.min(stored.coveredEnd, from);
+    stored.coveredWithoutProducers = Math.min(stored.coveredWithoutProducers, from);
+    stored.idleTimesStoredAt = undefined;
     deletions.addFiles(files, context.clock.wall() + stored.log.config.fileDeleteDelayMs);
     // Until the next checkpoint, a start after a crash scans the whole segment with the log end.
     stored.checkpointDue = true;

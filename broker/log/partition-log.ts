@@ -28,10 +28,11 @@ import {
   stampLogAppendTime,
 } from '../../common/protocol/record-batch.ts';
 import type { CorruptLogError } from './corrupt-log.ts';
-import { type LogConfig, segmentAgeMax } from './log-config.ts';
+import type { LogConfig } from './log-config.ts';
 import { type PendingBatch, runsOf } from './pending-batch.ts';
 import { Segment, type SegmentContext } from './segment/segment.ts';
-import { activeAge, boundFirstTimes, expiresTooEarly } from './segment/segment-age.ts';
+import { mustRoll, relativeOffsetMax } from './roll-rule.ts';
+import { LogSnapshots } from './producers/log-snapshots.ts';
 import { type TailCache, TailRanges, type TailSlice } from './read/tail-cache.ts';
 import type { RemoteLog } from './read/read-result.ts';
 
@@ -52,6 +53,7 @@ export interface PartitionLogState {
   readonly localStartOffset?: Offset;
   readonly epochs: LeaderEpochs;
   readonly producers: ProducerState;
+  readonly snapshots?: LogSnapshots;
 }
 
 export interface PlacedBatch {
@@ -61,8 +63,6 @@ export interface PlacedBatch {
   readonly logAppendTime: number;
 }
 
-/** The indexes store offsets relative to the segment, in 31 bits. */
-const relativeOffsetMax = 0x7fffffff;
 /** Maximum number of damaged positions that are kept per log. */
 const quarantinedMax = 64;
 
@@ -75,6 +75,7 @@ export class PartitionLog {
   readonly context: SegmentContext;
   readonly epochs: LeaderEpochs;
   readonly producers: ProducerState;
+  readonly snapshots: LogSnapshots;
   readonly tail: TailRanges;
   readonly #tailCache: TailCache;
   readonly #crc32c: Crc32c;
@@ -102,6 +103,8 @@ export class PartitionLog {
   closed = false;
   /** Number of truncations since the log was opened. If it changes, earlier positions in the log are invalid. */
   truncations = 0;
+  /** Counts the times that segments were dropped, replaced or truncated. */
+  segmentChanges = 0;
   /** Damaged positions that reads have found, as `path@position`. They are reported, never truncated. */
   readonly quarantined: Set<string> = new Set();
   /** True if other replicas may have the right bytes at such a position. */
@@ -121,6 +124,7 @@ export class PartitionLog {
     this.tail = new TailRanges(options.tail);
     this.epochs = state?.epochs ?? new LeaderEpochs();
     this.producers = state?.producers ?? new ProducerState();
+    this.snapshots = state?.snapshots ?? new LogSnapshots(this.context);
     this.#segments = state === undefined ? [new Segment(this.context, 0, 0, 0)] : [...state.segments];
     assert(this.#segments.length > 0, 'a log has at least one segment');
     this.logStartOffset = state?.logStartOffset ?? (0 as Offset);
@@ -300,7 +304,7 @@ export class PartitionLog {
     let bytes = 0;
     for (let index = 0; index <= pending.length; index++) {
       const batch = pending[index];
-      if (batch !== undefined && !this.#mustRoll(segment, bytes, batch)) {
+      if (batch !== undefined && !mustRoll(this.#segments, this.config, bytes, batch)) {
         bytes += batch.length;
         continue;
       }
@@ -309,23 +313,10 @@ export class PartitionLog {
       // The segment begins where the one before it ends, since recovery accepts no gap there. The batch may begin later, but the
       // indexes limit the distance.
       segment = this.#roll(Math.max(segment.nextOffset, batch.lastOffset - relativeOffsetMax) as Offset);
+      this.snapshots.noteRoll(segment.baseOffset, this.producers, pending.slice(0, index));
       first = index;
       bytes = batch.length;
     }
-  }
-
-  /**
-   * True if `batch` needs a new segment: `segment` with `bytes` pending bytes would be too large or too old, or the relative offset
-   * would exceed 31 bits.
-   */
-  #mustRoll(segment: Segment, bytes: number, batch: PendingBatch): boolean {
-    if (segment.size + bytes === 0) return false;
-    if (segment.size + bytes + batch.length > this.config.segmentBytes) return true;
-    if (batch.lastOffset - segment.baseOffset > relativeOffsetMax) return true;
-    if (segment.size === 0) return false;
-    if (batch.maxTimestamp < 0 && expiresTooEarly(this.#segments, this.config, batch.now)) return true;
-    if (batch.now !== undefined) boundFirstTimes(segment, batch.now);
-    return activeAge(segment, batch.time, batch.now) >= segmentAgeMax(this.config, segment);
   }
 
   #writeRun(segment: Segment, batches: readonly PendingBatch[]): void {
@@ -360,6 +351,7 @@ export class PartitionLog {
     assert(this.#pending.length === 0, 'a log with unwritten batches was rolled');
     if (this.active.size === 0) return false;
     this.#roll(this.logEndOffset);
+    this.snapshots.note(this.logEndOffset, this.producers);
     return true;
   }
 
@@ -386,6 +378,7 @@ export class PartitionLog {
     this.namesDirty = true;
     const { active } = mark;
     this.producers.rollback(this.writtenOffset);
+    this.snapshots.forgetAbove(this.writtenOffset);
     if (this.epochs.truncateFromEnd(this.writtenOffset)) this.epochsDirty = true;
     this.logEndOffset = this.writtenOffset;
     this.tail.clear();
@@ -428,6 +421,7 @@ export class PartitionLog {
   dropSegments(count: number): string[] {
     assert(count < this.#segments.length, 'the active segment cannot be dropped');
     const dropped = this.#segments.splice(0, count);
+    this.segmentChanges++;
     this.namesDirty = true;
     const first = this.#segments[0]!;
     if (first.baseOffset > this.localStartOffset) this.advanceStart(first.baseOffset as Offset);
@@ -454,6 +448,7 @@ export class PartitionLog {
     assert(output.baseOffset === inputs[0]!.baseOffset, 'a cleaned segment begins where its inputs begin');
     this.namesDirty = true;
     this.#segments.splice(this.#segments.indexOf(inputs[0]!), inputs.length, output);
+    this.segmentChanges++;
     this.tail.dropBelow(output.nextOffset);
     return inputs.flatMap((segment) => segment.markDeleted());
   }
@@ -480,6 +475,7 @@ export class PartitionLog {
 
   #setEnd(offset: Offset): void {
     this.truncations++;
+    this.segmentChanges++;
     this.namesDirty = true;
     assert(this.#pending.length === 0, 'a log with unwritten batches was truncated');
     this.logStartOffset = Math.min(this.logStartOffset, offset) as Offset;

@@ -18,6 +18,7 @@ import { CheckpointCover } from './checkpoint-cover.ts';
 import { isCompacted, type LogConfig } from './log-config.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { WalClient } from './wal/wal-group.ts';
+import type { RecoveryPoint } from './files/recovery-checkpoint.ts';
 
 /** Callbacks of a partition: more records can be acknowledged, batches were rolled back, or the disk has failed. */
 export interface PartitionListener {
@@ -44,6 +45,17 @@ export type AckPoint = 'wal' | 'checkpoint' | 'write';
 
 /** `wal`: the batches are in the write-ahead group. `bypass`: their segment will be synced. */
 export type WritePath = 'wal' | 'bypass' | 'none';
+
+/** The state of a log when its last complete sync began. */
+export interface SyncedLog {
+  readonly point: RecoveryPoint;
+  /** `PartitionLog.truncations`. */
+  readonly truncations: number;
+  /** The last truncation entry of the log in the write-ahead log; undefined if it was not durable yet. */
+  readonly lastTruncation: number | undefined;
+  /** `PartitionLog.segmentChanges`; undefined for the point of an earlier process. */
+  readonly segmentChanges: number | undefined;
+}
 
 export class StoredPartition {
   readonly log: PartitionLog;
@@ -74,13 +86,16 @@ export class StoredPartition {
   syncedOffset = 0;
   /** Something changed since the last checkpoint. */
   checkpointDue = false;
-  /**
-   * Offset of the producer snapshot that is complete up to the recovery point; -1 if there were no producers. Undefined before the
-   * first checkpoint, and after a truncation below the snapshot.
-   */
-  snapshotOffset: number | undefined;
-  /** `snapshotOffset` of the last durable checkpoint. */
-  coveredSnapshot = -1;
+  /** Undefined before the first checkpoint. */
+  synced: SyncedLog | undefined;
+  /** The log had no producers at its recovery point. */
+  hadNoProducers = false;
+  /** The offset of the last durable checkpoint. A truncation lowers it. */
+  coveredEnd = 0;
+  /** `coveredEnd` if that checkpoint had no producers, and otherwise 0. */
+  coveredWithoutProducers = 0;
+  /** Wall clock when the idle times of the producers were last stored. Undefined until they are loaded. */
+  idleTimesStoredAt: number | undefined;
   /** Base offset of the segment where a recovery starts to scan, according to the last durable checkpoint. */
   recoverySegment = 0;
   /** Highest end of a cleaning that this process has begun. It may not have finished. */

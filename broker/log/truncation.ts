@@ -7,7 +7,7 @@ import { CorruptLogError } from './corrupt-log.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { batchesFrom } from './segment/segment-batches.ts';
 import type { Segment } from './segment/segment.ts';
-import { fileNames, newestSnapshot, removeSnapshots } from './files/snapshot-files.ts';
+import { fileNames, newestSnapshot } from './files/snapshot-files.ts';
 import type { EpochStart } from '../../common/base/leader-epochs.ts';
 import { producersBefore } from '../core/partition/earlier-producers.ts';
 import type { ProducerEntry } from '../core/partition/producer-state.ts';
@@ -97,10 +97,9 @@ export async function truncateLog(
   );
 }
 
-function removeAbove({ context }: PartitionLog, end: number): void {
-  const names = fileNames(context);
-  removeSnapshots(context, names, (at) => at > end);
-  removeLocalStarts(context, names, (at) => at > end);
+function removeAbove({ context, snapshots }: PartitionLog, end: number): void {
+  snapshots.removeAbove(end);
+  removeLocalStarts(context, fileNames(context), (at) => at > end);
 }
 
 /** The state of a log at an offset below which the bucket has all its records. */
@@ -120,6 +119,7 @@ export function resumeLog(log: PartitionLog, { offset, epochs, producers }: LogR
   for (const { epoch, startOffset } of epochs) log.epochs.assign(epoch, startOffset);
   log.epochsDirty = true;
   log.producers.restore(producers);
+  log.snapshots.note(offset, log.producers);
 }
 
 /** Removes all records and the state of their producers. Returns the renamed files. Throws DiskError. */
@@ -138,8 +138,10 @@ export function rebuildProducers(log: PartitionLog, emptyAt: number | undefined)
   const range = { first: log.segments[0]!.baseOffset, limit: logEndOffset };
   const snapshot = emptyAt === undefined ? newestSnapshot(context, fileNames(context), range) : undefined;
   const from = emptyAt ?? snapshot?.offset ?? 0;
-  const lacksBatches = log.hasRemoteRecords && emptyAt === undefined && snapshot === undefined;
-  const dropped = lacksBatches ? producersBefore(producers.entries(), log.segments[0]!.baseOffset) : [];
+  const lacksBatches = emptyAt === undefined && snapshot === undefined;
+  const earlier = lacksBatches ? producersBefore(producers.entries(), range.first) : [];
+  // An entry without batches may come from a marker that was just removed.
+  const dropped = earlier.filter(({ batches }) => log.hasRemoteRecords || batches.length > 0);
   producers.restore(snapshot?.entries ?? dropped);
   return continueProducers(log, from);
 }
@@ -148,9 +150,12 @@ export function rebuildProducers(log: PartitionLog, emptyAt: number | undefined)
 export async function continueProducers(log: PartitionLog, from: number): Promise<void> {
   const { producers } = log;
   for (const segment of log.segments.slice(log.segmentIndexFor(from))) {
+    if (segment.baseOffset > from) log.snapshots.note(segment.baseOffset, producers);
     if (segment.size === 0 || segment.removed) continue;
     for await (const { bytes, start } of batchesFrom(log, segment, from))
       if (batchBaseOffset(bytes, start) >= from) applyToProducers(producers, bytes, start);
   }
   producers.keep();
+  // Retention may have rolled the log meanwhile, and noted half of the state.
+  if (log.active.size === 0) log.snapshots.note(log.active.baseOffset, producers);
 }

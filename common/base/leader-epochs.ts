@@ -8,19 +8,87 @@ export interface EpochStart {
   readonly startOffset: Offset;
 }
 
-export class LeaderEpochs {
-  #starts: EpochStart[];
+type EpochPair = readonly [epoch: number, startOffset: number];
 
-  constructor(starts: readonly EpochStart[] = []) {
-    this.#starts = [...starts];
+/** An immutable list without an object for each entry. An old broker has 650,000 entries, and its checkpoints share them. */
+export class EpochPairs {
+  /** Epochs and start offsets in turns. */
+  readonly numbers: readonly number[];
+
+  constructor(numbers: readonly number[]) {
+    this.numbers = numbers;
   }
 
+  static of(pairs: EpochPairs | readonly EpochPair[]): EpochPairs {
+    if (pairs instanceof EpochPairs) return pairs;
+    const numbers: number[] = [];
+    for (const pair of pairs) numbers.push(pair[0], pair[1]);
+    // The copy has no spare capacity.
+    return new EpochPairs(numbers.slice());
+  }
+
+  get length(): number {
+    return this.numbers.length / 2;
+  }
+
+  epochAt(index: number): LeaderEpoch {
+    return this.numbers[2 * index] as LeaderEpoch;
+  }
+
+  offsetAt(index: number): Offset {
+    return this.numbers[2 * index + 1] as Offset;
+  }
+
+  /** The number of entries that start below `offset`. */
+  countBelow(offset: number): number {
+    let count = this.length;
+    while (count > 0 && this.offsetAt(count - 1) >= offset) count--;
+    return count;
+  }
+
+  /** The entries that start below `offset`. Returns this list if all do. */
+  below(offset: number): EpochPairs {
+    const count = this.countBelow(offset);
+    return count === this.length ? this : new EpochPairs(this.numbers.slice(0, 2 * count));
+  }
+
+  toJSON(): EpochPair[] {
+    const pairs: EpochPair[] = [];
+    for (let index = 0; index < this.length; index++) pairs.push([this.epochAt(index), this.offsetAt(index)]);
+    return pairs;
+  }
+}
+
+export class LeaderEpochs {
+  #pairs: EpochPairs;
+
+  constructor(starts: EpochPairs | readonly EpochStart[] = []) {
+    this.#pairs =
+      starts instanceof EpochPairs
+        ? starts
+        : EpochPairs.of(starts.map(({ epoch, startOffset }) => [epoch, startOffset]));
+  }
+
+  /** The same object until the list changes. */
+  get pairs(): EpochPairs {
+    return this.#pairs;
+  }
+
+  /** A new copy for each call. */
   get starts(): readonly EpochStart[] {
-    return this.#starts;
+    const starts: EpochStart[] = [];
+    for (let index = 0; index < this.#pairs.length; index++) starts.push(this.#at(index));
+    return starts;
+  }
+
+  #at(index: number): EpochStart {
+    return { epoch: this.#pairs.epochAt(index), startOffset: this.#pairs.offsetAt(index) };
   }
 
   latest(): EpochStart | undefined {
-    return this.#starts.at(-1);
+    const { numbers } = this.#pairs;
+    if (numbers.length === 0) return undefined;
+    return { epoch: numbers.at(-2) as LeaderEpoch, startOffset: numbers.at(-1) as Offset };
   }
 
   /**
@@ -28,11 +96,11 @@ export class LeaderEpochs {
    * latest one.
    */
   assign(epoch: LeaderEpoch, startOffset: Offset): boolean {
-    const last = this.#starts.at(-1);
-    if (last !== undefined && last.epoch === epoch) return false;
-    if (last !== undefined && (epoch < last.epoch || startOffset <= last.startOffset))
-      this.#starts = this.#starts.filter((start) => start.epoch < epoch && start.startOffset < startOffset);
-    this.#starts.push({ epoch, startOffset });
+    const pairs = this.#pairs;
+    if (pairs.numbers.at(-2) === epoch) return false;
+    let count = pairs.countBelow(startOffset);
+    while (count > 0 && pairs.epochAt(count - 1) >= epoch) count--;
+    this.#pairs = new EpochPairs(pairs.numbers.toSpliced(2 * count, Infinity, epoch, startOffset));
     return true;
   }
 
@@ -44,29 +112,29 @@ export class LeaderEpochs {
     epoch: LeaderEpoch,
     logEndOffset: Offset,
   ): { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | undefined {
-    const last = this.#starts.at(-1);
-    if (last === undefined || epoch > last.epoch || epoch < 0) return undefined;
-    if (epoch === last.epoch) return { epoch, endOffset: logEndOffset };
-    const next = this.#starts.findIndex((start) => start.epoch > epoch);
-    const found = this.#starts[next - 1];
-    const end = this.#starts[next]!.startOffset;
-    // `epoch` is older than all entries: it ends where the oldest entry starts.
-    return { epoch: found?.epoch ?? epoch, endOffset: end };
+    const pairs = this.#pairs;
+    const last = pairs.numbers.at(-2);
+    if (last === undefined || epoch > last || epoch < 0) return undefined;
+    if (epoch === last) return { epoch, endOffset: logEndOffset };
+    let next = 0;
+    while (pairs.epochAt(next) <= epoch) next++;
+    // If `epoch` is older than all entries, it ends where the oldest entry starts.
+    return { epoch: next === 0 ? epoch : pairs.epochAt(next - 1), endOffset: pairs.offsetAt(next) };
   }
 
   /** Returns the epoch of the record at `offset`. */
   epochFor(offset: Offset): LeaderEpoch | undefined {
-    for (let index = this.#starts.length - 1; index >= 0; index--)
-      if (this.#starts[index]!.startOffset <= offset) return this.#starts[index]!.epoch;
+    const { numbers } = this.#pairs;
+    for (let at = numbers.length - 2; at >= 0; at -= 2)
+      if (numbers[at + 1]! <= offset) return numbers[at] as LeaderEpoch;
     return undefined;
   }
 
   /** Removes epochs that start at `endOffset` or later. Returns whether any were removed. */
   truncateFromEnd(endOffset: Offset): boolean {
-    const kept = this.#starts.filter((start) => start.startOffset < endOffset);
-    const changed = kept.length < this.#starts.length;
-    this.#starts = kept;
-    return changed;
+    const before = this.#pairs;
+    this.#pairs = before.below(endOffset);
+    return this.#pairs !== before;
   }
 
   /**
@@ -74,13 +142,10 @@ export class LeaderEpochs {
    * changed.
    */
   truncateFromStart(startOffset: Offset): boolean {
-    const index = this.#starts.findLastIndex((start) => start.startOffset <= startOffset);
-    if (index < 0 || this.#starts[index]!.startOffset === startOffset) {
-      if (index <= 0) return false;
-      this.#starts = this.#starts.slice(index);
-      return true;
-    }
-    this.#starts = [{ epoch: this.#starts[index]!.epoch, startOffset }, ...this.#starts.slice(index + 1)];
+    const pairs = this.#pairs;
+    const index = pairs.countBelow(startOffset + 1) - 1;
+    if (index < 0 || (index === 0 && pairs.offsetAt(0) === startOffset)) return false;
+    this.#pairs = new EpochPairs(pairs.numbers.slice(2 * index).with(1, startOffset));
     return true;
   }
 }

@@ -125,7 +125,7 @@ export class ProducerState {
    * Wall-clock time when `expire` first saw each entry. Timestamps of producers are not reliable: any value is possible, and some
    * clients send none.
    */
-  readonly #idleSince = new WeakMap<ProducerEntry, number>();
+  readonly idleSince: WeakMap<ProducerEntry, number> = new WeakMap();
   readonly transactions: UnstableTransactions = new UnstableTransactions();
   /** Of the last batch. Snapshots do not have it, so all their batches count as those of an earlier epoch. */
   #leaderEpoch: number | undefined;
@@ -277,6 +277,22 @@ export class ProducerState {
     );
   }
 
+  /** A copy of the entries as of the last `keep`. */
+  keptCopy(): ProducerState {
+    const unchanged = [...this.#entries.values()].filter(({ producerId }) => !this.#undo.has(producerId));
+    const copy = new ProducerState();
+    copy.restore([...unchanged, ...this.#undo.values().filter((former) => former !== undefined)]);
+    copy.#leaderEpoch = this.#leaderEpoch;
+    copy.#leaderEpochStart = this.#leaderEpochStart;
+    return copy;
+  }
+
+  /** Removes the producers that are not in `ids` and have no open transaction. */
+  retainOnly(ids: ReadonlySet<number>): void {
+    for (const { producerId, currentTxnFirstOffset } of this.#entries.values())
+      if (currentTxnFirstOffset < 0 && !ids.has(producerId)) this.#entries.delete(producerId);
+  }
+
   /** Makes the changes so far permanent. */
   keep(): void {
     if (this.#undo.size > 0) this.#undo.clear();
@@ -299,8 +315,8 @@ export class ProducerState {
     let expired = 0;
     for (const entry of this.#entries.values()) {
       if (entry.producerId === resetProducerId) continue;
-      const since = this.#idleSince.get(entry);
-      if (since === undefined) this.#idleSince.set(entry, now);
+      const since = this.idleSince.get(entry);
+      if (since === undefined) this.idleSince.set(entry, now);
       if (entry.currentTxnFirstOffset >= 0 || now - (since ?? now) < idleMs) continue;
       this.#entries.delete(entry.producerId);
       expired++;

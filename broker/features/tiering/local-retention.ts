@@ -13,7 +13,7 @@ import type { Offset } from '../../../common/base/brand.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { localRetention, type TieringLimits } from './rules/tiering-rules.ts';
 import type { ValidOffsets } from '../bucket/rules/valid-offsets.ts';
-import { dropUploaded, syncSnapshots } from '../../log/local-start.ts';
+import { dropUploaded } from '../../log/local-start.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import { expiredSegments } from '../../log/retention.ts';
 import { sealedSegments } from '../../log/segment/sealed-segments.ts';
@@ -28,6 +28,7 @@ import {
   droppableBelow,
   takeOldest,
 } from './rules/segment-drops.ts';
+import { secureProducers } from '../../log/producers/snapshot-rules.ts';
 
 export interface TieredReplica {
   readonly topic: HostedTopic;
@@ -146,18 +147,15 @@ export class LocalRetention {
   async #drop({ topic, replica, truncations, uploaded, segments, end }: Drop): Promise<void> {
     const { stored } = replica;
     const { log } = stored;
-    // Checkpoints sync producer snapshots only for tiered logs, and the topic may have just become tiered. So the first drop syncs
-    // them.
-    const isFirst = !log.hasRemoteRecords && end > log.logStartOffset;
-    if (isFirst && !log.closed && !this.#store.isClosed) await syncSnapshots(stored);
+    // Recovery after a crash needs no segment below `coveredOffset`, which checkpoints advance. Only those segments
+    // are removed now. A later run removes the others.
+    const limit = Math.min(end, Math.max(stored.coveredOffset, log.localStartOffset));
+    if (limit > log.localStartOffset && !(await secureProducers(this.#store, stored, limit))) return;
     // The log may have changed since the plan, while the drops of other logs waited for the disk.
     if (log.closed || replica.isRewriting || log.truncations !== truncations || this.#store.isClosed) return;
     if (end > this.#replicas.rules.localStartMax(replica, topic.image)) return;
     // `pendingStarts` counts the new log start offsets that are not durable yet.
     if (end <= log.logStartOffset || stored.pendingStarts > 0) return;
-    // Recovery after a crash needs no segment below `coveredOffset`, which checkpoints advance. Only those segments
-    // are removed now. A later run removes the others.
-    const limit = Math.min(end, Math.max(stored.coveredOffset, log.localStartOffset));
     if (limit < end) {
       stored.checkpointDue = true;
       this.#store.askForCheckpoint();

@@ -1,7 +1,7 @@
 // Replaces small files atomically: write a temporary file, sync it, rename it over the old one, sync the folder. After a crash the
 // file has the old or the new content, never a mix and never nothing. KAFKA-16541 shows what a skipped step costs.
 
-import { type Disk, DiskError } from '../../../common/port/disk.ts';
+import { type Disk, DiskError, type DiskFile } from '../../../common/port/disk.ts';
 
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/'));
 const encoder = new TextEncoder();
@@ -11,13 +11,23 @@ const decoder = new TextDecoder();
  * Resolves once the new content is durable. Rejects with DiskError. The file then has the old content, or the new one if only the
  * sync of the folder failed.
  */
-export async function replaceFile(disk: Disk, path: string, content: string | Uint8Array): Promise<void> {
+export function replaceFile(disk: Disk, path: string, content: string | Uint8Array): Promise<void> {
   const bytes = typeof content === 'string' ? encoder.encode(content) : content;
+  return replaceFileBy(disk, path, (file) => void file.writeSync([bytes], 0));
+}
+
+/** Like `replaceFile`. `fill` writes the content into an empty file. */
+export async function replaceFileBy(
+  disk: Disk,
+  path: string,
+  fill: (file: DiskFile) => Promise<void> | undefined,
+): Promise<void> {
   const temporaryPath = `${path}.tmp`;
   const file = disk.open(temporaryPath, 'create');
   try {
     file.truncate(0);
-    file.writeSync([bytes], 0);
+    const filling = fill(file);
+    if (filling !== undefined) await filling;
     await file.sync();
   } finally {
     file.close();

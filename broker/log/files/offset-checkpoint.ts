@@ -5,6 +5,11 @@ import type { Offset } from '../../../common/base/brand.ts';
 import type { Disk } from '../../../common/port/disk.ts';
 import { readTextIfAny, replaceFile } from './atomic-file.ts';
 
+export const recoveryPointCheckpointName = 'recovery-point-offset-checkpoint';
+export const logStartCheckpointName = 'log-start-offset-checkpoint';
+export const highWatermarkCheckpointName = 'replication-offset-checkpoint';
+export const cleanerCheckpointName = 'cleaner-offset-checkpoint';
+
 export interface CheckpointEntry {
   readonly topic: string;
   readonly partition: number;

@@ -17,53 +17,86 @@ import type { Crc32c } from '../../../common/port/checksum.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { Reader } from '../../../common/protocol/reader.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 
 const snapshotVersion = 1;
 const crcEnd = 6;
 const sequences = 2 ** 31;
 
-export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>, crc32c: Crc32c): Uint8Array {
-  const body = new Writer(4096);
-  let count = 0;
-  const all = [...entries];
-  for (const entry of all) {
-    const last = entry.batches.at(-1);
-    body.int64(entry.producerId);
-    body.int16(entry.producerEpoch);
-    body.int32(last?.lastSequence ?? -1);
-    body.int64(last?.lastOffset ?? -1);
-    body.int32(last === undefined ? 0 : last.lastOffset - last.baseOffset);
-    body.int64(entry.lastTimestamp);
-    body.int32(entry.coordinatorEpoch);
-    body.int64(entry.currentTxnFirstOffset);
-    count++;
+const headerBytes = 10;
+const entryBytes = 46;
+const olderBatchBytes = 40;
+const entriesPerStep = 256;
+
+function writeEntry(writer: Writer, entry: ProducerEntry): void {
+  const last = entry.batches.at(-1);
+  writer.int64(entry.producerId);
+  writer.int16(entry.producerEpoch);
+  writer.int32(last?.lastSequence ?? -1);
+  writer.int64(last?.lastOffset ?? -1);
+  writer.int32(last === undefined ? 0 : last.lastOffset - last.baseOffset);
+  writer.int64(entry.lastTimestamp);
+  writer.int32(entry.coordinatorEpoch);
+  writer.int64(entry.currentTxnFirstOffset);
+}
+
+function writeOlderBatches(writer: Writer, { producerId, batches }: ProducerEntry): void {
+  for (const batch of batches.slice(0, -1)) {
+    writer.int64(producerId);
+    writer.int32(batch.baseSequence);
+    writer.int32(batch.lastSequence);
+    writer.int64(batch.baseOffset);
+    writer.int64(batch.lastOffset);
+    writer.int64(batch.timestamp);
   }
-  writeOlderBatches(body, all);
-  const entriesBytes = body.toBytes();
-  const writer = new Writer(64);
+}
+
+/** Yields where the work may pause. */
+function* encodingSteps(entries: readonly ProducerEntry[], crc32c: Crc32c): Generator<void, Uint8Array> {
+  const older = entries.reduce((sum, { batches }) => sum + Math.max(0, batches.length - 1), 0);
+  const writer = new Writer(headerBytes + entryBytes * entries.length + 4 + olderBatchBytes * older);
+  function* each(write: typeof writeEntry): Generator<void> {
+    for (let index = 0; index < entries.length; index++) {
+      write(writer, entries[index]!);
+      if ((index + 1) % entriesPerStep === 0) yield;
+    }
+  }
   writer.int16(snapshotVersion);
   writer.uint32(0);
-  writer.int32(count);
-  writer.raw(entriesBytes);
+  writer.int32(entries.length);
+  yield* each(writeEntry);
+  if (older > 0) {
+    writer.int32(older);
+    yield* each(writeOlderBatches);
+  }
   const bytes = writer.toBytes();
-  new DataView(bytes.buffer).setUint32(2, crc32c(bytes, crcEnd, bytes.length));
+  new DataView(bytes.buffer, bytes.byteOffset).setUint32(2, crc32c(bytes, crcEnd, bytes.length));
   return bytes;
 }
 
-function writeOlderBatches(body: Writer, entries: readonly ProducerEntry[]): void {
-  const count = entries.reduce((sum, { batches }) => sum + Math.max(0, batches.length - 1), 0);
-  if (count === 0) return;
-  body.int32(count);
-  for (const { producerId, batches } of entries) {
-    for (const batch of batches.slice(0, -1)) {
-      body.int64(producerId);
-      body.int32(batch.baseSequence);
-      body.int32(batch.lastSequence);
-      body.int64(batch.baseOffset);
-      body.int64(batch.lastOffset);
-      body.int64(batch.timestamp);
-    }
+export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>, crc32c: Crc32c): Uint8Array {
+  const steps = encodingSteps([...entries], crc32c);
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+}
+
+export async function encodeSnapshotInSlices(
+  entries: readonly ProducerEntry[],
+  crc32c: Crc32c,
+  budget: WorkBudget,
+): Promise<Uint8Array> {
+  const steps = encodingSteps(entries, crc32c);
+  for (let step = steps.next(); ; step = steps.next()) {
+    if (step.done === true) return step.value;
+    if (budget.isSpent()) await budget.nextSlice();
   }
+}
+
+/** Returns undefined if the bytes are damaged or have another version. It does not decode the entries. */
+export function verifiedChecksum(bytes: Uint8Array, crc32c: Crc32c): number | undefined {
+  if (bytes.length < headerBytes) return undefined;
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  const checksum = crc32c(bytes, crcEnd, bytes.length);
+  return view.getInt16(0) === snapshotVersion && view.getUint32(2) === checksum ? checksum : undefined;
 }
 
 /** Adds the older batches to the entries, if the snapshot has any. */

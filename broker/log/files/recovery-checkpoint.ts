@@ -8,9 +8,13 @@ import type { TopicId } from '../../../common/base/brand.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { Disk } from '../../../common/port/disk.ts';
 import type { IndexMark } from '../segment/segment-indexes.ts';
-import { readFileIfAny, replaceFile } from './atomic-file.ts';
+import { replaceFileBy } from './atomic-file.ts';
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
+import { EpochPairs } from '../../../common/base/leader-epochs.ts';
 
 export const recoveryCheckpointName = 'caudal-recovery-checkpoint';
+
+export type SnapshotPlace = readonly [offset: number, position: number];
 
 export interface RecoveryPoint {
   readonly topic: string;
@@ -22,8 +26,10 @@ export interface RecoveryPoint {
   readonly segment: number;
   readonly position: number;
   readonly firstTimestamp: number;
-  /** Offset of the producer snapshot that is complete up to `offset`; -1 when there were no producers. */
+  /** Equal to `offset`, or -1 when there were no producers. Release 0.3.0 scans from an older snapshot if there is none at `offset`. */
   readonly snapshot: number;
+  /** The newest synced producer snapshot, and its position in `segment`. Missing in checkpoints of earlier releases. */
+  readonly snapshotAt?: SnapshotPlace;
   readonly logStartOffset: number;
   /**
    * Truncations and deletions in the write-ahead log up to this group are part of the checkpoint. Later ones lower it. Missing in
@@ -39,44 +45,110 @@ export interface RecoveryPoint {
   /**
    * Leader epochs and their start offsets. They are stored here too, because `leader-epoch-checkpoint` is written without a sync.
    */
-  readonly epochs: readonly (readonly [epoch: number, startOffset: number])[];
+  readonly epochs: EpochPairs | readonly (readonly [epoch: number, startOffset: number])[];
   /** Base offsets of the segments with aborted transactions, and the checksum of each list. Missing if there are none. */
   readonly aborted?: readonly (readonly [segment: number, checksum: number])[];
   /** The durable index entries of `segment`. Missing if there are none. */
   readonly indexed?: IndexMark | undefined;
 }
 
+/** The position of `offset` in the segment of the point, if the point has it. */
+export function positionOf(point: RecoveryPoint, offset: number): number | undefined {
+  if (offset === point.offset) return point.position;
+  // A truncation lowers a point to position 0, and leaves this field.
+  return point.position > 0 && offset === point.snapshotAt?.[0] ? point.snapshotAt[1] : undefined;
+}
+
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const lineBreak = 10;
 
-export async function writeRecoveryCheckpoint(
-  disk: Disk,
-  path: string,
-  points: readonly RecoveryPoint[],
-  crc32c: Crc32c,
-): Promise<void> {
-  const body = points.map((point) => `${JSON.stringify(point)}\n`).join('');
-  const bytes = encoder.encode(body);
-  await replaceFile(disk, path, `${body}${crc32c(bytes, 0, bytes.length)}\n`);
+const stepBytes = 65_536;
+
+export interface CheckpointContext {
+  readonly disk: Disk;
+  readonly directory: string;
+  readonly crc32c: Crc32c;
+  readonly budget: WorkBudget;
 }
 
-/** Points by folder name; undefined when the file is missing or damaged. */
-export function readRecoveryCheckpoint(
-  disk: Disk,
-  path: string,
-  crc32c: Crc32c,
-): Map<string, RecoveryPoint> | undefined {
-  const bytes = readFileIfAny(disk, path);
-  if (bytes === undefined) return undefined;
+/** One version of the file. */
+export interface CheckpointBase {
+  readonly id: string;
+  readonly bytes: number;
+}
+
+const baseOf = (bytes: number, checksum: number): CheckpointBase => ({ id: `${bytes}-${checksum}`, bytes });
+
+/**
+ * The CRC of earlier bytes followed by `bytes`, which are at least four. The port has no initial value, but a CRC is linear: an XOR into
+ * the first four bytes has the same effect.
+ */
+function continueCrc(crc32c: Crc32c, earlier: number, bytes: Uint8Array): number {
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  const first = view.getInt32(0, true);
+  view.setInt32(0, first ^ earlier, true);
+  const checksum = crc32c(bytes, 0, bytes.length);
+  view.setInt32(0, first, true);
+  return checksum;
+}
+
+/** Resolves once the file is durable. Rejects with DiskError. */
+export async function replaceRecoveryCheckpoint(
+  { disk, directory, crc32c, budget }: CheckpointContext,
+  points: readonly RecoveryPoint[],
+): Promise<CheckpointBase> {
+  let position = 0;
+  let checksum = 0;
+  await replaceFileBy(disk, `${directory}/${recoveryCheckpointName}`, async (file) => {
+    for (let index = 0; index < points.length; ) {
+      if (index > 0 && budget.isSpent()) await budget.nextSlice();
+      let text = '';
+      while (index < points.length && text.length < stepBytes) text += `${JSON.stringify(points[index++])}\n`;
+      const bytes = encoder.encode(text);
+      checksum = continueCrc(crc32c, checksum, bytes);
+      file.writeSync([bytes], position);
+      position += bytes.length;
+    }
+    file.writeSync([encoder.encode(`${checksum}\n`)], position);
+  });
+  return baseOf(position, checksum);
+}
+
+/** A missing file is empty. Rejects with DiskError. */
+export async function readWhole({ disk, directory }: CheckpointContext, name: string): Promise<Uint8Array> {
+  if (!disk.exists(`${directory}/${name}`)) return new Uint8Array(0);
+  const file = disk.open(`${directory}/${name}`, 'read');
+  try {
+    const bytes = new Uint8Array(file.size());
+    return bytes.subarray(0, bytes.length <= stepBytes ? file.readSync(bytes, 0) : await file.read(bytes, 0));
+  } finally {
+    file.close();
+  }
+}
+
+/** Points by folder name, without the journal. Undefined when the file is missing or damaged. Rejects with DiskError. */
+export async function readRecoveryCheckpoint(
+  context: CheckpointContext,
+): Promise<{ readonly points: Map<string, RecoveryPoint>; readonly base: CheckpointBase } | undefined> {
+  const { crc32c, budget } = context;
+  const bytes = await readWhole(context, recoveryCheckpointName);
   // The checksum covers everything up to the second-to-last line break.
   const end = bytes.lastIndexOf(lineBreak, bytes.length - 2) + 1;
-  if (decoder.decode(bytes.subarray(end)).trim() !== String(crc32c(bytes, 0, end))) return undefined;
-  const points = new Map<string, RecoveryPoint>();
-  for (const line of decoder.decode(bytes.subarray(0, end)).split('\n')) {
-    if (line === '') continue;
-    const point = JSON.parse(line) as RecoveryPoint;
-    points.set(`${point.topic}-${point.partition}`, point);
+  // The first step takes the remainder, because a later one must not be short.
+  let checksum = crc32c(bytes, 0, end % stepBytes);
+  for (let at = end % stepBytes; at < end; at += stepBytes) {
+    if (budget.isSpent()) await budget.nextSlice();
+    checksum = continueCrc(crc32c, checksum, bytes.subarray(at, at + stepBytes));
   }
-  return points;
+  if (decoder.decode(bytes.subarray(end)).trim() !== String(checksum)) return undefined;
+  const points = new Map<string, RecoveryPoint>();
+  for (let at = 0; at < end; ) {
+    if (at > stepBytes && budget.isSpent()) await budget.nextSlice();
+    const next = bytes.indexOf(lineBreak, at) + 1;
+    const point = JSON.parse(decoder.decode(bytes.subarray(at, next))) as RecoveryPoint;
+    points.set(`${point.topic}-${point.partition}`, { ...point, epochs: EpochPairs.of(point.epochs) });
+    at = next;
+  }
+  return { points, base: baseOf(end, checksum) };
 }

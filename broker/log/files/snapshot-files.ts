@@ -1,8 +1,8 @@
 // The producer snapshots in the folder of a partition: `<offset>.snapshot` has the state before that offset.
 
-import type { ProducerEntry, ProducerState } from '../../core/partition/producer-state.ts';
-import { readFileIfAny, writeCheckedFile } from './atomic-file.ts';
-import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
+import type { ProducerEntry } from '../../core/partition/producer-state.ts';
+import { readFileIfAny } from './atomic-file.ts';
+import { decodeProducerSnapshot, verifiedChecksum } from './producer-snapshot.ts';
 import { segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
 
 export const snapshotPath = (directory: string, offset: number): string =>
@@ -32,22 +32,59 @@ export function newestSnapshot(
   return undefined;
 }
 
-/** Does not sync the file. Throws DiskError. */
-export function writeSnapshot(
-  { disk, directory, crc32c }: SegmentContext,
-  offset: number,
-  producers: ProducerState,
-): void {
-  writeCheckedFile(
-    disk,
-    snapshotPath(directory, offset),
-    encodeProducerSnapshot(producers.entries(), crc32c),
-  );
+const temporaryName = 'snapshot.tmp';
+
+function checksumAt({ disk, directory, crc32c }: SegmentContext, offset: number): number | undefined {
+  const path = snapshotPath(directory, offset);
+  return disk.exists(path) ? verifiedChecksum(disk.readFile(path), crc32c) : undefined;
 }
 
-/** True if the snapshot at `offset` exists and is valid. Throws DiskError. */
-export const hasSnapshot = (context: SegmentContext, offset: number): boolean =>
-  newestSnapshot(context, fileNames(context), { first: offset, limit: offset }) !== undefined;
+/** Resolves to false if the snapshot is missing or damaged. Rejects with DiskError. */
+export async function syncSnapshot(context: SegmentContext, offset: number): Promise<boolean> {
+  if (checksumAt(context, offset) === undefined) return false;
+  const file = context.disk.open(snapshotPath(context.directory, offset), 'write');
+  try {
+    await file.sync();
+  } finally {
+    file.close();
+  }
+  return true;
+}
+
+export interface NewSnapshot {
+  readonly offset: number;
+  readonly bytes: Uint8Array;
+  readonly isOutdated: () => boolean;
+  /** Runs in the turn in which the file gets its name. */
+  readonly onNamed: () => void;
+}
+
+/** Writes and syncs a snapshot, but not its folder. A crash does not tear an older one at the same offset. Rejects with DiskError. */
+export async function storeSnapshot(
+  context: SegmentContext,
+  { offset, bytes, isOutdated, onNamed }: NewSnapshot,
+): Promise<void> {
+  const { disk, crc32c } = context;
+  if (isOutdated()) return;
+  const present = checksumAt(context, offset);
+  if (present !== undefined && present === verifiedChecksum(bytes, crc32c)) {
+    await syncSnapshot(context, offset);
+    return;
+  }
+  // After a power cut in a rename, the old file may also have the name of a snapshot.
+  const path = `${context.directory}/${temporaryName}`;
+  if (disk.exists(path)) disk.remove(path);
+  const file = disk.open(path, 'create');
+  try {
+    file.writeSync([bytes], 0);
+    await file.sync();
+  } finally {
+    file.close();
+  }
+  if (isOutdated()) return;
+  disk.rename(`${context.directory}/${temporaryName}`, snapshotPath(context.directory, offset));
+  onNamed();
+}
 
 /** Removes the snapshots in `names` that `isObsolete`. Returns true if there were any. Throws DiskError. */
 export function removeSnapshots(

@@ -1,7 +1,7 @@
-// The state of producers from batches that were written and deleted after the last checkpoint. A recovery removes their segments, and no
-// snapshot has that state. Without it, a retry would be stored twice, and the reset marker of a mirror would be forgotten.
+// The state of producers from deleted batches that follow the last snapshot. A recovery removes their segments. Without that state, a retry
+// would be stored twice, and the reset marker of a mirror would be forgotten.
 //
-// Runs have no copy in the write-ahead log. So their files stay until a checkpoint has the state, and another recovery can read them again.
+// Runs and batches below the checkpoint have no copy in the write-ahead log. So their state gets a snapshot before their files go.
 
 import { batchBaseOffset, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
@@ -12,43 +12,55 @@ import type { PartitionLog } from '../partition-log.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { continueProducers } from '../truncation.ts';
-import { durableEnd, type OpenPartitionOptions } from './partition-options.ts';
+import { durableEnd, type OpenPartitionOptions, trustedSnapshotsEnd } from './partition-options.ts';
+import { LogSnapshots } from '../producers/log-snapshots.ts';
+import { positionOf } from '../files/recovery-checkpoint.ts';
 
 export class DeletedProducers {
   readonly #producers = new ProducerState();
   #nextOffset: number;
-  /** The deleted runs end at this offset; 0 if there are none. */
-  runsEnd = 0;
-  /** They have left the log, but their files still have their names. */
-  readonly heldSegments: Segment[] = [];
 
   constructor(recoveryPoint: number, entries: readonly ProducerEntry[] = []) {
     this.#producers.restore(entries);
     this.#nextOffset = recoveryPoint;
   }
 
-  /** Skips a batch that the state has already. */
-  apply(bytes: Uint8Array, start: number): void {
+  get nextOffset(): number {
+    return this.#nextOffset;
+  }
+
+  /** Writes the state as a durable snapshot. Resolves to false if it is empty. Rejects with DiskError. */
+  async save({ context, budget }: OpenPartitionOptions): Promise<boolean> {
+    const state = { offset: this.#nextOffset, entries: [...this.#producers.entries()] };
+    if (state.entries.length === 0) return false;
+    await new LogSnapshots(context).write(state, { budget, isOutdated: () => false, mayUseReserve: true });
+    await context.disk.syncDirectory(context.directory);
+    return true;
+  }
+
+  /** Skips a batch that the state has already. Compaction has removed the offsets between `gapFrom` and the batch. */
+  apply(bytes: Uint8Array, start: number, gapFrom: number = Infinity): void {
     const baseOffset = batchBaseOffset(bytes, start);
     if (baseOffset < this.#nextOffset) return;
     // The missing batches may have ended a transaction.
-    if (baseOffset > this.#nextOffset) this.#producers.clear();
+    if (Math.min(baseOffset, gapFrom) > this.#nextOffset) this.#producers.clear();
     applyToProducers(this.#producers, bytes, start);
     this.#nextOffset = batchLastOffset(bytes, start) + 1;
   }
 
-  /** True if the replayed log lacks this state, and continues it without a gap. */
-  isNeededBy({ closed, segments, recoveryPoint }: PartitionLog): boolean {
+  /** True if the replayed log may lack this state, and continues it without a gap. */
+  isNeededBy({ closed, segments }: PartitionLog): boolean {
     const { baseOffset } = segments[0]!;
-    return (
-      !closed && this.#producers.size > 0 && recoveryPoint < baseOffset && baseOffset <= this.#nextOffset
-    );
+    return !closed && this.#producers.size > 0 && baseOffset <= this.#nextOffset;
   }
 
   /** Rebuilds the producers of the log from this state and all later batches. Rejects with DiskError. */
   async restore(log: PartitionLog): Promise<void> {
     const scanned = [...log.producers.entries()];
     log.producers.restore([...this.#producers.entries()]);
+    // The scan has noted states without these producers.
+    log.snapshots.forgetAbove(-1);
+    log.snapshots.note(this.#nextOffset, log.producers);
     try {
       await continueProducers(log, this.#nextOffset);
     } catch (error) {
@@ -59,57 +71,56 @@ export class DeletedProducers {
   }
 }
 
-/** Begins with the producers of the checkpoint. Undefined if no later batch is deleted. Throws DiskError. */
-export function deletedProducersOf(
-  options: OpenPartitionOptions,
-  names: readonly string[],
-): DeletedProducers | undefined {
-  const { context, point, logStartOffset } = options;
-  const end = durableEnd(options);
-  if (logStartOffset <= end) return undefined;
-  const snapshot =
-    point?.snapshot === end ? newestSnapshot(context, names, { first: end, limit: end }) : undefined;
-  return new DeletedProducers(end, snapshot?.entries);
-}
-
-/**
- * Removes or holds segments below the log start. A segment after the runs must give up its name: if the log starts inside of its first
- * batch, the replay creates it again. Throws DiskError.
- */
-export function removeDeleted(segments: readonly Segment[], deleted: DeletedProducers | undefined): void {
-  for (const segment of segments)
-    if (deleted !== undefined && segment.baseOffset < deleted.runsEnd) deleted.heldSegments.push(segment);
-    else segment.markDeleted();
-}
-
-const deletedRunsEnd = ({ syncedOffset = 0, logStartOffset }: OpenPartitionOptions): number =>
-  Math.min(syncedOffset, logStartOffset);
-
-/** True if the write-ahead log may lack deleted batches, because they have bypassed it. */
-export const hasDeletedRuns = (options: OpenPartitionOptions): boolean =>
-  deletedRunsEnd(options) > durableEnd(options);
-
-/** Reads those batches before their segments are removed. Damage only leaves a gap. Rejects with DiskError. */
-export async function readDeletedRuns(
-  options: OpenPartitionOptions,
+/** Applies the batches that end at or below `end`. Damage only leaves a gap. */
+async function readSegments(
+  { context, point }: OpenPartitionOptions,
   segments: readonly Segment[],
   deleted: DeletedProducers,
+  end: number,
 ): Promise<void> {
-  const { context, point } = options;
-  deleted.runsEnd = deletedRunsEnd(options);
-  for (const { baseOffset, size, logPath } of segments) {
-    const from = baseOffset === point?.segment ? point.position : 0;
-    if (from >= size || baseOffset < (point?.segment ?? 0)) continue;
-    const minOffset = from > 0 ? durableEnd(options) : baseOffset;
+  for (const [index, { baseOffset, size, logPath }] of segments.entries()) {
+    if (deleted.nextOffset >= end) return;
+    if ((segments[index + 1]?.baseOffset ?? Infinity) <= deleted.nextOffset) continue;
+    const known = baseOffset === point?.segment ? positionOf(point, deleted.nextOffset) : undefined;
+    const from = known ?? 0;
+    if (from >= size) continue;
+    const minOffset = from > 0 ? deleted.nextOffset : baseOffset;
     const lease = context.files.lease(logPath);
     try {
       const batches = scanBatches({ file: lease.file, from, to: size, crc32c: context.crc32c, minOffset });
       for await (const { bytes, start } of batches) {
-        if (batchLastOffset(bytes, start) >= deleted.runsEnd) return;
-        deleted.apply(bytes, start);
+        if (batchLastOffset(bytes, start) >= end) return;
+        deleted.apply(bytes, start, baseOffset);
       }
     } finally {
       lease.release();
     }
   }
+}
+
+/**
+ * Runs before the segments below the log start are removed. Resolves to the state from which the replay continues, if a batch after the
+ * checkpoint is deleted, and tells if it has written a snapshot. Rejects with DiskError.
+ */
+export async function saveDeletedProducers(
+  options: OpenPartitionOptions,
+  segments: readonly Segment[],
+  names: readonly string[],
+): Promise<{ readonly deleted?: DeletedProducers; readonly hasSaved: boolean }> {
+  const { context, point, logStartOffset, syncedOffset = 0 } = options;
+  const end = durableEnd(options);
+  const isPastPoint = logStartOffset > end;
+  const kept = segments.findLastIndex(({ baseOffset }) => baseOffset <= logStartOffset);
+  if (!isPastPoint && kept <= 0) return { hasSaved: false };
+  const hadNone = point !== undefined && point.snapshot < 0;
+  const first = hadNone ? end : Math.min(end, segments[0]?.baseOffset ?? end);
+  const snapshot = newestSnapshot(context, names, { first, limit: trustedSnapshotsEnd(options) });
+  const deleted = new DeletedProducers(snapshot?.offset ?? first, snapshot?.entries);
+  const readEnd = isPastPoint
+    ? Math.max(end, Math.min(syncedOffset, logStartOffset))
+    : segments[kept]!.baseOffset;
+  await readSegments(options, segments, deleted, readEnd);
+  // Also if nothing was read: after a kill, the snapshot may not be durable.
+  const hasSaved = kept > 0 && (await deleted.save(options));
+  return { hasSaved, ...(isPastPoint && { deleted }) };
 }

@@ -2,7 +2,6 @@
 // write-ahead log for appends.
 
 import type { Offset } from '../../../common/base/brand.ts';
-import { isNoSpace } from '../../../common/port/disk.ts';
 import type { Checkpointer } from '../checkpointer.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import type { LogStore } from '../log-store.ts';
@@ -25,8 +24,7 @@ export const syncsInFlight = 10;
 
 /**
  * Opens the write-ahead log for appends. After an unclean shutdown its entries are kept, if there is room after them, until
- * background checkpoints have synced the records to the segments. So the start need not wait for that. It does wait if
- * only the files of deleted runs have the state of some producers.
+ * background checkpoints have synced the records to the segments. So the start need not wait for that.
  */
 export async function startWriteAhead(
   logs: RecoveredLogs,
@@ -52,12 +50,6 @@ export async function startWriteAhead(
     const synced = Math.min(log.recoveryPoint, log.writtenOffset) as Offset;
     stored.durableOffset = resumes && acksAfter === 'write' ? synced : log.writtenOffset;
   }
-  if (resumes && logs.deleted.values().some(({ heldSegments }) => heldSegments.length > 0))
-    await checkpointer.run(syncsInFlight).catch((error: unknown) => {
-      // A full disk needs the space of these segments.
-      if (!isNoSpace(error)) throw error;
-    });
-  removeHeldSegments(logs);
 }
 
 /** True if another recovery would restore this log as it is: all its records were synced or are in the write-ahead log. */
@@ -66,16 +58,4 @@ function isRecoverable({ store, truncatedTails }: RecoveredLogs, stored: StoredP
   if (truncatedTails.has(stored)) return false;
   const end = Math.max(log.recoveryPoint, store.wal.history.endOf(log.topicId, log.partition));
   return acksAfter === 'write' || log.writtenOffset <= end;
-}
-
-/** Throws DiskError. */
-export function removeHeldSegments({ store, deleted }: RecoveredLogs): void {
-  for (const [log, { heldSegments }] of deleted) {
-    if (log.closed || heldSegments.length === 0) continue;
-    store.deletions.addFiles(
-      heldSegments.splice(0).flatMap((segment) => segment.markDeleted()),
-      0,
-    );
-    log.namesDirty = true;
-  }
 }

@@ -35,6 +35,13 @@ export interface OpenPartitionOptions {
 export const durableEnd = ({ point, recoveryOffset }: OpenPartitionOptions): number =>
   point?.offset ?? recoveryOffset ?? 0;
 
+/**
+ * The producer snapshots up to this offset describe this log. Later ones may have lost or truncated batches. After a truncation at 0, the
+ * start offset may be that of another log.
+ */
+export const trustedSnapshotsEnd = (options: OpenPartitionOptions): number =>
+  Math.max(durableEnd(options), options.truncatedTo === 0 ? 0 : options.logStartOffset);
+
 /** A scan that ends below this offset has found damage. 0 if those records are deleted, because their segments may be gone. */
 export const syncedEnd = ({ syncedOffset = 0, logStartOffset }: OpenPartitionOptions): number =>
   syncedOffset > logStartOffset ? syncedOffset : 0;

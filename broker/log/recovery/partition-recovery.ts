@@ -7,7 +7,7 @@
 
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
-import { LeaderEpochs } from '../../../common/base/leader-epochs.ts';
+import { EpochPairs, LeaderEpochs } from '../../../common/base/leader-epochs.ts';
 import { ProducerState } from '../../core/partition/producer-state.ts';
 import {
   batchBaseOffset,
@@ -22,24 +22,24 @@ import { readTextIfAny } from '../files/atomic-file.ts';
 import { scanBatches, type ScanEnd, type ScannedBatch } from '../segment/batch-scan.ts';
 import { CorruptLogError, DamagedLogError } from '../corrupt-log.ts';
 import { decodeLeaderEpochs, leaderEpochCheckpointName } from '../files/leader-epoch-checkpoint.ts';
-import { isNoSpace } from '../../../common/port/disk.ts';
 import type { PartitionLogState } from '../partition-log.ts';
-import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
-import { durableEnd, knownEnds, type OpenPartitionOptions, syncedEnd } from './partition-options.ts';
+import { positionOf, type RecoveryPoint } from '../files/recovery-checkpoint.ts';
+import {
+  durableEnd,
+  knownEnds,
+  type OpenPartitionOptions,
+  syncedEnd,
+  trustedSnapshotsEnd,
+} from './partition-options.ts';
 import { syncReadBytesMax } from './recovery-reads.ts';
 import { ScannedTail } from './scanned-tail.ts';
 import { Segment, segmentBaseOffset } from '../segment/segment.ts';
 import { isLeftOver } from '../segment/segment-swap.ts';
 import { dropTruncated, finishDeletions, listNames, segmentsIn } from './segment-list.ts';
-import { fileNames, newestSnapshot, removeSnapshots, writeSnapshot } from '../files/snapshot-files.ts';
+import { fileNames, newestSnapshot, removeSnapshots } from '../files/snapshot-files.ts';
 import { recoverLocalStart } from '../files/local-start-file.ts';
-import {
-  type DeletedProducers,
-  deletedProducersOf,
-  hasDeletedRuns,
-  readDeletedRuns,
-  removeDeleted,
-} from './deleted-producers.ts';
+import { type DeletedProducers, saveDeletedProducers } from './deleted-producers.ts';
+import { LogSnapshots } from '../producers/log-snapshots.ts';
 
 export interface OpenedPartition extends PartitionLogState {
   /** The last checkpoint. If the log was truncated later, only the part that is still valid. */
@@ -60,6 +60,7 @@ interface Recovery {
   readonly names: readonly string[];
   readonly epochs: LeaderEpochs;
   readonly producers: ProducerState;
+  readonly snapshots: LogSnapshots;
   readonly firstBaseOffset: number;
   readonly scanned: ScannedTail;
   readonly deleted: DeletedProducers | undefined;
@@ -74,21 +75,18 @@ interface Recovery {
 
 function readEpochs({ context, point }: OpenPartitionOptions): LeaderEpochs {
   const { disk, directory } = context;
-  if (point !== undefined)
-    return new LeaderEpochs(
-      point.epochs.map(([epoch, startOffset]) => ({
-        epoch: epoch as LeaderEpoch,
-        startOffset: startOffset as Offset,
-      })),
-    );
+  if (point !== undefined) return new LeaderEpochs(EpochPairs.of(point.epochs));
   const text = readTextIfAny(disk, `${directory}/${leaderEpochCheckpointName}`);
   return new LeaderEpochs(text === undefined ? [] : decodeLeaderEpochs(text));
 }
 
 /** Loads the newest valid producer snapshot at or below `limit`. Returns its offset, or -1 when there is none. */
-function loadSnapshot({ options, names, producers, firstBaseOffset }: Recovery, limit: number): number {
+function loadSnapshot(recovery: Recovery, limit: number): number {
+  const { options, names, producers, firstBaseOffset } = recovery;
   const snapshot = newestSnapshot(options.context, names, { first: firstBaseOffset, limit });
   if (snapshot !== undefined) producers.restore(snapshot.entries);
+  const named = options.point?.snapshotAt;
+  if (named?.[0] === snapshot?.offset) recovery.snapshots.current = named;
   return snapshot?.offset ?? -1;
 }
 
@@ -100,18 +98,10 @@ function applyBatch(recovery: Recovery, segment: Segment, { bytes, start }: Scan
   if (baseOffset < recovery.producersFrom) return;
   const aborted = applyToProducers(recovery.producers, bytes, start);
   if (aborted !== undefined && baseOffset >= durableEnd(recovery.options)) segment.transactions.add(aborted);
-  repairSnapshot(recovery, batchLastOffset(bytes, start) + 1);
-}
-
-/** Writes the snapshot of the checkpoint again if the scan has just rebuilt it. Its segments may be removed before the next checkpoint. */
-function repairSnapshot({ options: { context, point }, producers }: Recovery, offset: number): void {
-  if (offset !== point?.snapshot || offset !== point.offset) return;
-  try {
-    writeSnapshot(context, offset, producers);
-  } catch (error) {
-    // A full disk must not prevent the start. The next checkpoint of the log writes the snapshot.
-    if (!isNoSpace(error)) throw error;
-  }
+  const nextOffset = batchLastOffset(bytes, start) + 1;
+  // The snapshot of the checkpoint was lost. Its segments may be removed before the next checkpoint.
+  if (nextOffset === recovery.options.point?.snapshot && recovery.snapshots.current === undefined)
+    recovery.snapshots.note(nextOffset, recovery.producers);
 }
 
 /**
@@ -124,6 +114,8 @@ function wasTruncated({ options, epochs }: Recovery, bytes: Uint8Array, start: n
   return Math.max(0, batchLeaderEpoch(bytes, start)) < (epochs.epochFor(baseOffset) ?? 0);
 }
 
+const batchesPerStep = 64;
+
 type TailEnd = ScanEnd | { readonly kind: 'truncated'; readonly position: number };
 
 /** Scans `segment` from `start` and applies each batch. Returns why and where the scan ended. */
@@ -133,7 +125,7 @@ async function scanFrom(
   start: { readonly position: number; readonly offset: number; readonly durableOffset: number },
   buffer: Uint8Array | undefined,
 ): Promise<TailEnd> {
-  const { context, reads, point } = recovery.options;
+  const { context, reads, point, budget } = recovery.options;
   const ends = knownEnds(segment, point, syncedEnd(recovery.options));
   const lease = context.files.lease(segment.logPath);
   const { crc32c } = context;
@@ -149,7 +141,8 @@ async function scanFrom(
       ...(buffer !== undefined && { buffer }),
     });
     let step = await scan.next();
-    for (; step.done !== true; step = await scan.next()) {
+    for (let batches = 0; step.done !== true; step = await scan.next()) {
+      if (++batches % batchesPerStep === 0 && budget.isSpent()) await budget.nextSlice();
       const { bytes, start: at } = step.value;
       const baseOffset = batchBaseOffset(bytes, at);
       if (baseOffset >= start.durableOffset && wasTruncated(recovery, bytes, at))
@@ -223,13 +216,11 @@ function scanStart(
   const pointIndex =
     point === undefined ? -1 : segments.findIndex((segment) => segment.baseOffset === point.segment);
   if (point !== undefined && pointIndex >= 0 && segments[pointIndex]!.size >= point.position) {
-    if (point.snapshot >= 0) recovery.producersFrom = loadSnapshot(recovery, point.offset);
-    const known = point.snapshot < 0 || recovery.producersFrom === point.offset;
-    if (known) recovery.producersFrom = point.offset;
+    recovery.producersFrom = point.snapshot < 0 ? point.offset : loadSnapshot(recovery, point.offset);
     segments[pointIndex]!.firstTimestamp = point.firstTimestamp;
-    const { position, offset: durableOffset } = point;
-    const offset = position === 0 ? segments[pointIndex]!.baseOffset : durableOffset;
-    if (known) return { index: pointIndex, position, offset, durableOffset };
+    const position = positionOf(point, recovery.producersFrom);
+    const offset = position === 0 ? point.segment : recovery.producersFrom;
+    if (position !== undefined) return { index: pointIndex, position, offset, durableOffset: point.offset };
   }
   const durableOffset = durableEnd(options);
   if (recovery.producersFrom < 0) recovery.producersFrom = loadSnapshot(recovery, durableOffset);
@@ -240,12 +231,13 @@ function scanStart(
   return { index, position: 0, offset: segments[index]!.baseOffset, durableOffset };
 }
 
-/**
- * Removes producer snapshots above the last checkpoint. They may describe lost batches, and a later start would trust them. Returns
- * true if there were any.
- */
-function removeUncovered({ options, names }: Recovery): boolean {
-  return removeSnapshots(options.context, names, (offset) => offset > durableEnd(options));
+/** Removes the producer snapshots that may describe lost batches. They must not return, because a later start could trust them. */
+async function removeUncovered(recovery: Recovery): Promise<void> {
+  const { options, names } = recovery;
+  const { context, truncatedTo } = options;
+  const hasRemoved = removeSnapshots(context, names, (offset) => offset > trustedSnapshotsEnd(options));
+  if (hasRemoved) recovery.namesChanged = true;
+  if (hasRemoved || truncatedTo < Infinity) await context.disk.syncDirectory(context.directory);
 }
 
 /** Removes the segments after `index`, because they do not continue it. Throws DamagedLogError if one of them was durable. */
@@ -263,7 +255,7 @@ function dropLater(recovery: Recovery, segments: Segment[], index: number, durab
 }
 
 async function scanTail(recovery: Recovery, segments: Segment[]): Promise<void> {
-  if (removeUncovered(recovery)) recovery.namesChanged = true;
+  await removeUncovered(recovery);
   const begin = scanStart(recovery, segments);
   let start = { position: begin.position, offset: begin.offset };
   for (let index = begin.index; index < segments.length; index++) {
@@ -278,6 +270,8 @@ async function scanTail(recovery: Recovery, segments: Segment[]): Promise<void> 
     // Directory entries reach the disk in any order too: a later segment may exist without the one before it.
     if (next.baseOffset !== segment.nextOffset)
       return dropLater(recovery, segments, index, begin.durableOffset);
+    if (next.baseOffset >= recovery.producersFrom)
+      recovery.snapshots.note(next.baseOffset, recovery.producers);
     start = { position: 0, offset: next.baseOffset };
   }
 }
@@ -307,7 +301,7 @@ function validPoint(
     segment: segment < 0 ? truncatedTo : segment,
     position: 0,
     firstTimestamp: -1,
-    epochs: point.epochs.filter(([, startOffset]) => startOffset < truncatedTo),
+    epochs: EpochPairs.of(point.epochs).below(truncatedTo),
     cleanedOffset: Math.min(point.cleanedOffset ?? 0, truncatedTo),
     highWatermark: Math.min(point.highWatermark ?? 0, truncatedTo),
   };
@@ -337,9 +331,8 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
   const options = { ...given, logStartOffset, point: validPoint(given, names) };
   const { segments, removed } = await segmentsIn(names, options);
   const wasTruncated = dropTruncated(options, segments);
-  const deleted = deletedProducersOf(options, names);
-  if (deleted !== undefined && hasDeletedRuns(options)) await readDeletedRuns(options, segments, deleted);
-  const hasDeleted = finishDeletions(options, segments, deleted);
+  const { deleted, hasSaved } = await saveDeletedProducers(options, segments, names);
+  const hasDeleted = finishDeletions(options, segments);
   const hasRebuilt = await loadTransactions(given, segments, { names, end: durableEnd(options) });
   const namesChanged = hasDeleted || removed || wasTruncated || hasRebuilt || names.length < listed.length;
   if (segments.length === 0) {
@@ -354,7 +347,8 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
   }
   const recovery: Recovery = {
     options,
-    names,
+    names: hasSaved ? fileNames(context) : names,
+    snapshots: new LogSnapshots(context),
     epochs: readEpochs(options),
     producers: new ProducerState(),
     scanned: new ScannedTail(),
@@ -375,6 +369,8 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
     recovery.producers.clear();
   }
   await scanTail(recovery, segments);
+  // `finish` then removes the last segment too.
+  if (logStartOffset > segments.at(-1)!.nextOffset) await deleted?.save(options);
   return finish(recovery, segments);
 }
 
@@ -383,7 +379,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
  * reused.
  */
 function restartAt(recovery: Recovery, segments: readonly Segment[], start: number): Segment[] {
-  removeDeleted(segments, recovery.deleted);
+  for (const segment of segments) segment.markDeleted();
   recovery.scanned.truncate(0);
   // The missing batches may have ended a transaction.
   recovery.producers.clear();
@@ -424,10 +420,14 @@ function finish(recovery: Recovery, found: readonly Segment[]): OpenedPartition 
     ...(start < localStart && { localStartOffset: localStart }),
     epochs: recovery.epochs,
     producers: recovery.producers,
+    snapshots: recovery.snapshots,
     scanned: recovery.scanned,
     deleted: recovery.deleted,
     removedFiles: removed.map((name) => `${context.directory}/${name}`),
     truncatedBytes: recovery.truncatedBytes,
-    changed: recovery.namesChanged || !isAsCheckpointed(recovery, segments),
+    changed:
+      recovery.namesChanged ||
+      recovery.snapshots.notedUpTo(end).length > 0 ||
+      !isAsCheckpointed(recovery, segments),
   };
 }

@@ -5,7 +5,6 @@ import { DamagedLogError } from '../corrupt-log.ts';
 import { finishSwaps, isLeftOver } from '../segment/segment-swap.ts';
 import { Segment, segmentBaseOffset, segmentName } from '../segment/segment.ts';
 import { removeOrphans } from './aborted-transactions.ts';
-import { type DeletedProducers, removeDeleted } from './deleted-producers.ts';
 import { durableEnd, type OpenPartitionOptions, syncedEnd } from './partition-options.ts';
 
 /** Our compaction ends a segment where the next one begins, unless that gap is too long for a batch. It stays behind the checkpoint. */
@@ -86,15 +85,11 @@ export async function segmentsIn(
  * The new log start offset is durable before a segment below it is deleted, and only segments that a checkpoint covers are deleted.
  * So any other missing segment is lost data.
  */
-export function finishDeletions(
-  options: OpenPartitionOptions,
-  segments: Segment[],
-  deleted: DeletedProducers | undefined,
-): boolean {
+export function finishDeletions(options: OpenPartitionOptions, segments: Segment[]): boolean {
   const { logStartOffset, mayStartLater } = options;
   const needed = segments.findLastIndex((segment) => segment.baseOffset <= logStartOffset);
   const obsolete = segments.splice(0, Math.max(0, needed));
-  removeDeleted(obsolete, deleted);
+  for (const segment of obsolete) segment.markDeleted();
   const first = segments[0];
   if (first === undefined || first.baseOffset <= logStartOffset || mayStartLater) return obsolete.length > 0;
   if (durableEnd(options) > logStartOffset || syncedEnd(options) > 0)

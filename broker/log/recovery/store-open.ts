@@ -7,25 +7,26 @@
 // Each loop that uses the disk pauses by the budget, because the process answers probes and the quorum meanwhile.
 
 import type { Offset, TopicId } from '../../../common/base/brand.ts';
-import { type Disk, DiskError, isNoSpace } from '../../../common/port/disk.ts';
+import { type Disk, DiskError } from '../../../common/port/disk.ts';
 import { readTextIfAny, replaceFile } from '../files/atomic-file.ts';
 import { type Damage, DamagedPartitions } from '../damaged-partitions.ts';
-import { Checkpointer, logStartCheckpointName, recoveryPointCheckpointName } from '../checkpointer.ts';
 import { noSpaceForWal } from '../disk-health.ts';
+import { Checkpointer } from '../checkpointer.ts';
 import { keptFolderName } from '../kept/entry-files.ts';
 import { isCompacted, type LogConfig } from '../log-config.ts';
 import { type LoggedTruncations, readLoggedTruncations } from './logged-truncations.ts';
 import { type LoadedLog, LogStore, type LogStoreContext, type PartitionIdentity } from '../log-store.ts';
-import { readOffsetCheckpoint } from '../files/offset-checkpoint.ts';
+import {
+  logStartCheckpointName,
+  readOffsetCheckpoint,
+  recoveryPointCheckpointName,
+} from '../files/offset-checkpoint.ts';
 import { processInParallel } from '../../../common/flow/parallel-work.ts';
 import { deletedFolderName, isDeletedFolder, parsePartitionFolder } from '../files/partition-folder.ts';
 import { type OpenedPartition, openPartition } from './partition-recovery.ts';
 import type { OpenPartitionOptions } from './partition-options.ts';
-import {
-  type RecoveryPoint,
-  readRecoveryCheckpoint,
-  recoveryCheckpointName,
-} from '../files/recovery-checkpoint.ts';
+import { readPoints } from '../files/checkpoint-journal.ts';
+import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import { RecoveryReads } from './recovery-reads.ts';
 import { ScannedTail } from './scanned-tail.ts';
 import type { StoredPartition } from '../stored-partition.ts';
@@ -37,12 +38,7 @@ import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
 import { misplacedFolders, topicIdIn, withPresentNames } from './renamed-topics.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { DamagedLogError } from '../corrupt-log.ts';
-import {
-  type RecoveredLogs,
-  removeHeldSegments,
-  startWriteAhead,
-  syncsInFlight,
-} from './durable-recovery.ts';
+import { type RecoveredLogs, startWriteAhead, syncsInFlight } from './durable-recovery.ts';
 
 /** The quorum keeps the log of this topic, not the store. */
 const metadataTopic = '__cluster_metadata';
@@ -353,8 +349,7 @@ async function namesOf({
   known,
   mayHaveRenames,
 }: OpenStoreOptions): Promise<Pick<Opening, 'points' | 'lacksPoints' | 'misplaced'>> {
-  const { disk, directory, crc32c } = context;
-  const stored = readRecoveryCheckpoint(disk, `${directory}/${recoveryCheckpointName}`, crc32c);
+  const stored = await readPoints(context);
   const points = stored ?? new Map<string, RecoveryPoint>();
   const lacksPoints = stored === undefined;
   return mayHaveRenames === true
@@ -434,11 +429,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
     disk.remove(cleanPath);
     await disk.syncDirectory(directory);
   }
-  const replayedBatches = await recoverLogs(opening).catch((error: unknown) => {
-    // The next attempt needs their space.
-    if (isNoSpace(error)) removeHeldSegments(opening);
-    throw error;
-  });
+  const replayedBatches = await recoverLogs(opening);
   await forgetAbsent(opening);
   void store.folders.run();
   const { strays, damaged } = opening;

@@ -168,6 +168,7 @@ export async function boot(disk: SimDisk, topics: Topics, prng: Prng): Promise<L
     },
   });
   opened.store.bypass.bytesMin = topics.bypassBytes;
+  opened.checkpointer.tailBytesMax = 64_000;
   const limits = {
     checkpointBytes: 40_000,
     walShareMax: 0.4,

@@ -1,0 +1,23 @@
+// Decides if the journal is enough for the change of a log.
+//
+// Release 0.3.0 ignores the journal, and a damaged one is cut short. Such a start has the older point, although the write-ahead log has
+// released the entries after it. That is safe only if a scan from the older point finds everything again.
+
+import type { SyncedLog } from '../stored-partition.ts';
+
+/**
+ * A scan cannot find a new name, a new start or an epoch without records. Compaction and local retention change the segments below
+ * `segment` and `compactionEnd`, which the scan would then take for a torn tail.
+ */
+const fixedFields = ['topic', 'logStartOffset', 'epochs', 'segment', 'compactionEnd'] as const;
+
+/** True if the log has only grown within its segment. */
+export function isPlainAdvance(before: SyncedLog, after: SyncedLog): boolean {
+  // A start does not take the topic id of a folder from a point without records.
+  if (before.point.offset === 0 && after.point.offset > 0) return false;
+  // A start applies each truncation entry after the `walGroup` of its point again.
+  if (before.lastTruncation === undefined || before.lastTruncation !== after.lastTruncation) return false;
+  // The checksums of aborted transactions would differ, and a start would rebuild them from the whole log.
+  if ((before.segmentChanges ?? 0) !== (after.segmentChanges ?? 0)) return false;
+  return fixedFields.every((field) => before.point[field] === after.point[field]);
+}

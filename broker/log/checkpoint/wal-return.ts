@@ -1,0 +1,51 @@
+// Acknowledges the records that only a checkpoint makes durable, and brings their log back to the write-ahead log.
+
+import { releaseChunks } from '../../../common/base/chunk.ts';
+import type { LogStore } from '../log-store.ts';
+import { nextOffsetOf, nothingRead, readTail } from '../read/log-reader.ts';
+import type { StoredPartition } from '../stored-partition.ts';
+import { WalOverflowError } from '../wal/write-ahead-log.ts';
+
+/** Maximum bytes written to a log during a checkpoint that can still be copied into the write-ahead log at once. */
+const switchBytesMax = 16 << 20;
+
+/**
+ * The checkpoint is complete. Its records can be acknowledged only now: until its files were written, a start after a crash could
+ * have removed them because of an earlier truncation.
+ */
+export function onCovered(store: LogStore, stored: StoredPartition): void {
+  const { log } = stored;
+  if (stored.acksAfter === 'wal' || log.closed) return;
+  const hasReturned = stored.returnsToWal && returnToWal(store, stored);
+  if (stored.returnsToWal) stored.hasMissedReturn = true;
+  stored.advanceDurable(log.recoveryPoint);
+  if (hasReturned) stored.listener.onProgress();
+  else store.askForReturn(stored);
+}
+
+/**
+ * The entries in the write-ahead log must not begin with a gap. So the batches written since the checkpoint began are copied into
+ * it from memory. Returns false if there are too many of them, or a gap between them. The next checkpoint then tries again.
+ */
+function returnToWal(store: LogStore, stored: StoredPartition): boolean {
+  const { log } = stored;
+  // Otherwise the records to be removed would follow their truncation in the write-ahead log.
+  if (store.truncator.isTruncating(stored)) return false;
+  if (log.pendingBytes > 0) store.endOfTurn();
+  const range = { limitOffset: log.writtenOffset, maxBytes: switchBytesMax, minOneBatch: true };
+  const read = readTail(log, { offset: log.recoveryPoint, ...range });
+  if (read === undefined && log.recoveryPoint < log.writtenOffset) return false;
+  const { parts, chunks } = read ?? nothingRead;
+  try {
+    if (parts.length > 0 && nextOffsetOf(parts) < log.writtenOffset) return false;
+    for (const part of parts) store.wal.append(stored.walClient!, part);
+    stored.acksAfter = 'wal';
+    store.wal.commit();
+    return true;
+  } catch (error) {
+    if (!(error instanceof WalOverflowError)) throw error;
+    return false;
+  } finally {
+    releaseChunks(chunks);
+  }
+}

@@ -1,0 +1,110 @@
+// The producer snapshots of one log. Each segment has one at its base offset, and the active one also has up to two later ones.
+//
+// A roll only notes the state. Its file is written after the records before it are synced, so that no snapshot describes lost records.
+
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
+import { applyToProducers } from '../../core/partition/batch-producers.ts';
+import type { ProducerEntry, ProducerState } from '../../core/partition/producer-state.ts';
+import { encodeSnapshotInSlices } from '../files/producer-snapshot.ts';
+import type { SnapshotPlace } from '../files/recovery-checkpoint.ts';
+import { fileNames, snapshotOffsets, snapshotPath, storeSnapshot } from '../files/snapshot-files.ts';
+import type { PendingBatch } from '../pending-batch.ts';
+import type { SegmentContext } from '../segment/segment.ts';
+import { withReserve } from './snapshot-reserve.ts';
+
+/** Above this number of noted entries, the oldest segments get no snapshot. A truncation then reads them too. */
+const notedEntriesMax = 500_000;
+
+export interface SnapshotWrite {
+  readonly budget: WorkBudget;
+  /** True once the log is closed or truncated. Nothing is written then. */
+  readonly isOutdated: () => boolean;
+  readonly mayUseReserve?: boolean;
+}
+
+interface NotedState {
+  readonly offset: number;
+  readonly entries: readonly ProducerEntry[];
+}
+
+export class LogSnapshots {
+  readonly #context: SegmentContext;
+  /** The newest synced snapshot. Undefined if the next checkpoint of the log must write one. */
+  current: SnapshotPlace | undefined;
+  #offsets: number[] | undefined;
+  /** In the order of their offsets. */
+  #noted: NotedState[] = [];
+  #writing: Promise<void> | undefined;
+
+  constructor(context: SegmentContext) {
+    this.#context = context;
+  }
+
+  /** The offsets of the files, ascending. The folder is listed only once. Throws DiskError. */
+  get offsets(): readonly number[] {
+    return (this.#offsets ??= snapshotOffsets(fileNames(this.#context)).sort((a, b) => a - b));
+  }
+
+  /** `producers` is the state before `offset`. It replaces the notes from there on. */
+  note(offset: number, producers: ProducerState): void {
+    this.forgetAbove(offset - 1);
+    while (this.#noted.length * producers.size > notedEntriesMax) this.#noted.shift();
+    this.#noted.push({ offset, entries: [...producers.entries()] });
+  }
+
+  /** `producers` includes all pending batches, but only those of `before` precede the new segment. */
+  noteRoll(baseOffset: number, producers: ProducerState, before: readonly PendingBatch[]): void {
+    const state = producers.keptCopy();
+    for (const { slice } of before) applyToProducers(state, slice.held.chunk.bytes, slice.start);
+    this.note(baseOffset, state);
+  }
+
+  forgetAbove(end: number): void {
+    this.#noted.length = this.#noted.findLastIndex(({ offset }) => offset <= end) + 1;
+  }
+
+  notedUpTo(end: number): NotedState[] {
+    return this.#noted.filter(({ offset }) => offset <= end);
+  }
+
+  /** The name is durable with the next sync of the folder. Rejects with DiskError. */
+  async write(state: NotedState, { budget, isOutdated, mayUseReserve }: SnapshotWrite): Promise<void> {
+    const context = this.#context;
+    const { offset } = state;
+    const bytes = await encodeSnapshotInSlices(state.entries, context.crc32c, budget);
+    const store = (): Promise<void> =>
+      storeSnapshot(context, { offset, bytes, isOutdated, onNamed: () => this.#add(offset) });
+    // Retention and a checkpoint share the temporary file.
+    while (this.#writing !== undefined) await this.#writing;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#writing = promise;
+    try {
+      await (mayUseReserve === true ? withReserve(context, store) : store());
+      if (!isOutdated()) this.#noted = this.#noted.filter((noted) => noted !== state);
+    } finally {
+      this.#writing = undefined;
+      resolve();
+    }
+  }
+
+  #add(offset: number): void {
+    if (this.#offsets === undefined) return;
+    const before = this.#offsets.findLastIndex((at) => at <= offset);
+    if (this.#offsets[before] !== offset) this.#offsets.splice(before + 1, 0, offset);
+  }
+
+  /** Throws DiskError. */
+  remove(offset: number): void {
+    const { disk, directory } = this.#context;
+    if (disk.exists(snapshotPath(directory, offset))) disk.remove(snapshotPath(directory, offset));
+    const index = this.offsets.lastIndexOf(offset);
+    if (index >= 0) this.#offsets!.splice(index, 1);
+    if (this.current?.[0] === offset) this.current = undefined;
+  }
+
+  /** Throws DiskError. */
+  removeAbove(end: number): void {
+    this.forgetAbove(end);
+    for (const offset of this.offsets.filter((at) => at > end).reverse()) this.remove(offset);
+  }
+}

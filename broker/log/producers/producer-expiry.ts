@@ -1,0 +1,90 @@
+// Expires the idle producers of a log, and keeps their idle times across restarts in the file `producer-idle-times`.
+//
+// The file has big-endian doubles: the CRC-32C of the rest, and then five for each producer. The first four identify its last write, and
+// the fifth is the wall clock when the broker first saw it idle. So a stale or lost file can only delay an expiry, and it needs no sync.
+
+import { isNoSpace } from '../../../common/port/disk.ts';
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
+import type { ProducerEntry } from '../../core/partition/producer-state.ts';
+import { readFileIfAny, writeCheckedFile } from '../files/atomic-file.ts';
+import type { LogStore } from '../log-store.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import type { StoredPartition } from '../stored-partition.ts';
+
+const fileName = 'producer-idle-times';
+const headerBytes = 8;
+const rowBytes = 40;
+const timeAt = 32;
+const rowsPerStep = 256;
+/** A time is stored once its producer was idle for this share of the limit. Busy producers then cause no writes. */
+const storedIdleShare = 1 / 24;
+
+const lastWriteOf = (entry: ProducerEntry): number[] => [
+  entry.producerId,
+  entry.producerEpoch,
+  entry.batches.at(-1)?.lastOffset ?? -1,
+  entry.lastTimestamp,
+];
+
+async function loadTimes({ context, producers }: PartitionLog, budget: WorkBudget): Promise<void> {
+  const bytes = readFileIfAny(context.disk, `${context.directory}/${fileName}`);
+  if (bytes === undefined || bytes.length % rowBytes !== headerBytes) return;
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  if (view.getFloat64(0) !== context.crc32c(bytes, headerBytes, bytes.length)) return;
+  for (let row = 0, at = headerBytes; at < bytes.length; at += rowBytes) {
+    if (++row % rowsPerStep === 0 && budget.isSpent()) await budget.nextSlice();
+    const entry = producers.get(view.getFloat64(at));
+    if (entry === undefined) continue;
+    const isSame = lastWriteOf(entry).every((value, index) => value === view.getFloat64(at + 8 * index));
+    if (isSame) producers.idleSince.set(entry, view.getFloat64(at + timeAt));
+  }
+}
+
+async function storeTimes(log: PartitionLog, now: number, budget: WorkBudget): Promise<void> {
+  const { context, producers } = log;
+  const entries = [...producers.entries()];
+  const bytes = new Uint8Array(headerBytes + rowBytes * entries.length);
+  const view = new DataView(bytes.buffer);
+  for (const [row, entry] of entries.entries()) {
+    if ((row + 1) % rowsPerStep === 0 && budget.isSpent()) await budget.nextSlice();
+    const values = [...lastWriteOf(entry), producers.idleSince.get(entry) ?? now];
+    for (const [index, value] of values.entries())
+      view.setFloat64(headerBytes + row * rowBytes + 8 * index, value);
+  }
+  view.setFloat64(0, context.crc32c(bytes, headerBytes, bytes.length));
+  if (!log.closed) writeCheckedFile(context.disk, `${context.directory}/${fileName}`, bytes);
+}
+
+/** Rejects with DiskError. */
+export async function expireProducers(
+  store: LogStore,
+  stored: StoredPartition,
+  idleMs: number,
+): Promise<void> {
+  const { log, idleTimesStoredAt: storedAt } = stored;
+  const { producers, truncations } = log;
+  const { budget, clock } = store.context;
+  if (producers.size === 0 || !log.hasFolder) return;
+  if (storedAt === undefined) await loadTimes(log, budget);
+  if (log.closed || log.truncations !== truncations || store.truncator.isTruncating(stored)) return;
+  const now = clock.wall();
+  stored.idleTimesStoredAt ??= now;
+  if (producers.expire(now, idleMs) > 0) {
+    log.snapshots.current = undefined;
+    stored.checkpointDue = true;
+  }
+  const isDue = Iterator.from(producers.entries()).some((entry) => {
+    const since = producers.idleSince.get(entry) ?? -Infinity;
+    // The first pass stores all new times, because the process may not live long.
+    return storedAt === undefined
+      ? since === now
+      : since > storedAt && now - since >= idleMs * storedIdleShare;
+  });
+  if (!isDue || store.state !== 'online') return;
+  try {
+    await storeTimes(log, now, budget);
+    if (log.truncations === truncations) stored.idleTimesStoredAt = now;
+  } catch (error) {
+    if (!isNoSpace(error)) throw error;
+  }
+}

@@ -1,0 +1,91 @@
+// A log must know a producer whose batches are deleted, until it expires. Otherwise it would store a retry twice.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Offset } from '../../../common/base/brand.ts';
+import { batchOfBytes } from '../../support/wire/batch.ts';
+import { Follower } from './follower.ts';
+
+/** `producer.id.expiration.ms` of the fixture. */
+const expirationMs = 1e12;
+
+/** Each batch has a producer of its own, whose id is its offset. Three batches fill a segment. */
+async function write(follower: Follower, count: number): Promise<void> {
+  for (let left = count; left > 0; left--) {
+    const producerId = follower.stored.log.logEndOffset;
+    await follower.copy(producerId, 0, batchOfBytes(200, { producerId, producerEpoch: 0, baseSequence: 0 }));
+  }
+}
+
+async function checkpointed(batches: number): Promise<Follower> {
+  const follower = await Follower.start({ segmentBytes: 700 });
+  for (let left = batches; left > 0; left--) {
+    await write(follower, 1);
+    await follower.checkpoint();
+  }
+  return follower;
+}
+
+const idsOf = ({ stored }: Follower): number[] =>
+  Array.from(stored.log.producers.entries(), ({ producerId }) => producerId).sort((a, b) => a - b);
+const upTo = (end: number): number[] => Array.from({ length: end }, (_, id) => id);
+const deleteBefore = ({ life, stored }: Follower, offset: number): Promise<void> =>
+  life.opened.store.deleteRecordsBefore(stored, offset as Offset, 'delete-records');
+const retain = ({ life, stored }: Follower): Promise<void> => life.housekeeping.retainBelowStart(stored);
+
+for (const drops of [false, true])
+  test(`no power cut after a deletion forgets a producer, ${drops ? 'after' : 'before'} its segment is dropped`, async () => {
+    for (const covered of [2, 3, 5, 7])
+      for (const start of [3, 4, 6, 7]) {
+        const follower = await checkpointed(covered);
+        await write(follower, 7 - covered);
+        await deleteBefore(follower, start);
+        if (drops) await retain(follower);
+        for (const cut of [1, 2]) {
+          await follower.disk.syncDirectory('/data/t-0');
+          await follower.loseUnsynced();
+          assert.deepEqual(idsOf(follower), upTo(7), `checkpoint at ${covered}, start ${start}, cut ${cut}`);
+        }
+      }
+  });
+
+test('a truncation into the first segment keeps the producers of dropped segments', async () => {
+  const follower = await checkpointed(10);
+  await deleteBefore(follower, 3);
+  await retain(follower);
+  await follower.truncate(4);
+  assert.deepEqual(idsOf(follower), upTo(4));
+});
+
+test('a producer expires on time, although the broker restarts more often', async () => {
+  const follower = await checkpointed(2);
+  const seen: number[][] = [];
+  for (let round = 0; round < 6; round++) {
+    if (round === 2) await write(follower, 1);
+    await retain(follower);
+    seen.push(idsOf(follower));
+    follower.topics.time.nowMs += 0.4 * expirationMs;
+    await follower.kill();
+  }
+  assert.deepEqual(seen, [[0, 1], [0, 1], [0, 1, 2], [2], [2], []]);
+});
+
+test('the stored idle time does not count for a producer that has written since', async () => {
+  const follower = await checkpointed(2);
+  await retain(follower);
+  follower.topics.time.nowMs += expirationMs;
+  await follower.copy(2, 0, batchOfBytes(200, { producerId: 1, producerEpoch: 0, baseSequence: 1 }));
+  await follower.kill();
+  await retain(follower);
+  assert.deepEqual(idsOf(follower), [1]);
+});
+
+test('a truncation does not bring back expired producers', async () => {
+  const follower = await checkpointed(4);
+  await retain(follower);
+  follower.topics.time.nowMs += expirationMs;
+  await write(follower, 2);
+  await retain(follower);
+  await follower.truncate(5);
+  assert.deepEqual(idsOf(follower), [4]);
+});
