@@ -6,6 +6,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import { type DurableEffect, type EffectVerdict, SimDisk } from '../world/sim-disk.ts';
 import { boot, checkLife, isPowerCut, type Life, newTopics, settle, type Topics } from './store-fixture.ts';
 import { Workload } from './store-workload.ts';
+import { recoveryJournalName } from '../../../broker/log/files/checkpoint-journal.ts';
 
 export interface CutStatistics {
   cuts: number;
@@ -16,14 +17,18 @@ export interface CutStatistics {
 const firstLifeSteps = 40;
 
 /** Resolves when `work` ends or the disk dies, whichever is first. */
-async function untilDead(disk: SimDisk, dead: Promise<void>, work: () => Promise<void>): Promise<void> {
+export async function untilDead(
+  disk: SimDisk,
+  dead: Promise<void>,
+  work: () => Promise<void>,
+): Promise<void> {
   const done = work().catch((error: unknown) => {
     if (!isPowerCut(error) && !disk.isDead) throw error;
   });
   await Promise.race([done, dead]);
 }
 
-function cutAt(disk: SimDisk, number: number, verdict: EffectVerdict): Promise<void> {
+export function cutAt(disk: SimDisk, number: number, verdict: EffectVerdict): Promise<void> {
   return new Promise((resolve) => {
     disk.onDurableEffect((effect: DurableEffect) => {
       if (effect.number !== number) return 'go-on';
@@ -80,6 +85,9 @@ function nextBoot(disk: SimDisk, prng: Prng): SimDisk {
 /** Starts a store on `disk`. Sometimes the recovery is interrupted first; the next one must find the same data. */
 async function bootAfterCuts(disk: SimDisk, topics: Topics, prng: Prng): Promise<Life> {
   let current = disk;
+  // Release 0.3.0 does not read the journal, so the older points must be enough.
+  const journal = `/data/${recoveryJournalName}`;
+  if (disk.exists(journal) && prng.chance(0.5)) disk.remove(journal);
   while (prng.chance(0.3)) {
     const dead = cutAt(current, prng.below(12), prng.pick(verdicts));
     await untilDead(current, dead, async () => void (await boot(current, topics, prng.fork())));
@@ -162,7 +170,7 @@ let isIgnoring = false;
 /**
  * Code that continues after a power cut fails, as expected. So its unhandled rejections are hidden from Node and its test runner.
  */
-function ignorePowerCutErrors(): void {
+export function ignorePowerCutErrors(): void {
   if (isIgnoring) return;
   isIgnoring = true;
   const others = process.listeners('unhandledRejection');

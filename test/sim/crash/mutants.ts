@@ -50,7 +50,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
   },
   {
     name: 'copied records are acknowledged before the checkpoint that has synced them is complete',
-    file: 'broker/log/checkpointer.ts',
+    file: 'broker/log/checkpoint/log-sync.ts',
     find: 'log.recoveryPoint = offset;',
     replace:
       "log.recoveryPoint = offset;\n    if (stored.acksAfter !== 'wal') stored.advanceDurable(offset);",
@@ -59,7 +59,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
   },
   {
     name: 'a copied log returns to the write-ahead log with a gap after its checkpoint',
-    file: 'broker/log/checkpointer.ts',
+    file: 'broker/log/checkpoint/wal-return.ts',
     find: 'if (read === undefined && log.recoveryPoint < log.writtenOffset) return false;',
     replace: '',
     expects: gapBeforeWal,

@@ -75,12 +75,13 @@ test('a crash at any step of the recovery forgets no producer of a deleted run',
     }
 });
 
-test('deleted runs give up their space if a start fails on a full disk', async () => {
+test('starts on a full disk forget no producer of a deleted run', async () => {
   const follower = await withDeleted(1_000, { resumes: false });
   const { usedBytes } = follower.disk;
   follower.damage = (disk) => void (disk.capacityBytes = usedBytes);
-  await assert.rejects(follower.kill(), { code: 'no-space' });
   await follower.kill();
+  await follower.kill();
+  assert.deepEqual(producersOf(follower), [0, 1, 2, 3]);
   assert.equal(follower.stored.log.logEndOffset, 4);
 });
 

@@ -49,6 +49,43 @@ for (const drops of [false, true])
       }
   });
 
+test('retention on a full disk drops the last segment with the reserve, and keeps its producers', async () => {
+  const follower = await checkpointed(3);
+  await deleteBefore(follower, 3);
+  follower.stored.log.roll();
+  follower.disk.capacityBytes = follower.disk.usedBytes;
+  await retain(follower);
+  assert.equal(follower.stored.log.size, 0);
+  await follower.disk.syncDirectory('/data/t-0');
+  await follower.loseUnsynced();
+  assert.deepEqual(idsOf(follower), upTo(3));
+});
+
+test('retention on a full disk without the reserve drops the segments that need no new snapshot', async () => {
+  const follower = await checkpointed(6);
+  await deleteBefore(follower, 6);
+  follower.stored.log.roll();
+  follower.disk.remove('/data/caudal-snapshot-reserve');
+  follower.disk.capacityBytes = follower.disk.usedBytes;
+  await retain(follower);
+  assert.equal(follower.stored.log.segments[0]!.baseOffset, 3);
+  await follower.loseUnsynced();
+  assert.deepEqual(idsOf(follower), upTo(6));
+});
+
+test('a log keeps one snapshot for each segment, and two more', async () => {
+  const follower = await Follower.start({ segmentBytes: 50_000 });
+  for (let offset = 0; offset < 38; offset++) {
+    await follower.copy(offset, 0, batchOfBytes(5000, { producerId: 1, producerEpoch: 0, baseSequence: offset }));
+    await follower.checkpoint();
+  }
+  await deleteBefore(follower, 10);
+  await retain(follower);
+  await follower.checkpoint();
+  const names = follower.disk.list('/data/t-0').filter(({ name }) => name.endsWith('.snapshot'));
+  assert.deepEqual(names.map(({ name }) => Number.parseInt(name, 10)).sort((a, b) => a - b), [10, 20, 30, 37, 38]);
+});
+
 test('a truncation into the first segment keeps the producers of dropped segments', async () => {
   const follower = await checkpointed(10);
   await deleteBefore(follower, 3);

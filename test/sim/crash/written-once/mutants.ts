@@ -22,9 +22,9 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'rule 2: a checkpoint covers a truncation entry that is not durable',
-    file: 'broker/log/checkpointer.ts',
-    find: 'wal.durableMark',
-    replace: 'wal.mark()',
+    file: 'broker/log/checkpoint/log-sync.ts',
+    find: 'mark(wal.durableMark)',
+    replace: 'mark(wal.mark())',
     expects: lost,
     words: ['full disk'],
   },
