@@ -76,14 +76,21 @@ test('retention on a full disk without the reserve drops the segments that need 
 test('a log keeps one snapshot for each segment, and two more', async () => {
   const follower = await Follower.start({ segmentBytes: 50_000 });
   for (let offset = 0; offset < 38; offset++) {
-    await follower.copy(offset, 0, batchOfBytes(5000, { producerId: 1, producerEpoch: 0, baseSequence: offset }));
+    await follower.copy(
+      offset,
+      0,
+      batchOfBytes(5000, { producerId: 1, producerEpoch: 0, baseSequence: offset }),
+    );
     await follower.checkpoint();
   }
   await deleteBefore(follower, 10);
   await retain(follower);
   await follower.checkpoint();
   const names = follower.disk.list('/data/t-0').filter(({ name }) => name.endsWith('.snapshot'));
-  assert.deepEqual(names.map(({ name }) => Number.parseInt(name, 10)).sort((a, b) => a - b), [10, 20, 30, 37, 38]);
+  assert.deepEqual(
+    names.map(({ name }) => Number.parseInt(name, 10)).sort((a, b) => a - b),
+    [10, 20, 30, 37, 38],
+  );
 });
 
 test('a truncation into the first segment keeps the producers of dropped segments', async () => {

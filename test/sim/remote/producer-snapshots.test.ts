@@ -25,7 +25,10 @@ async function withRemoteProducer(fixture: TieredFixture): Promise<number> {
 async function beginCheckpoint(fixture: TieredFixture): Promise<void> {
   const { cluster } = fixture;
   await fixture.write(1);
-  await new Checkpointer(cluster.broker(2).storage.store).sync([cluster.replica(2).stored], 1);
+  const checkpointer = new Checkpointer(cluster.broker(2).storage.store);
+  // Each checkpoint then writes a snapshot.
+  checkpointer.tailBytesMax = 0;
+  await checkpointer.sync([cluster.replica(2).stored], 1);
 }
 
 scenario('the producers of uploaded records survive two checkpoints that did not end', async (fixture) => {
@@ -61,7 +64,7 @@ scenario('a log does not continue an older snapshot whose later batches are dele
   await fixture.sleep(130_000);
   const newest = snapshotPath(cluster.log(2).directory, 2);
   cluster.kill(2);
-  // Only the snapshots of tiered logs are synced, so a power cut can take this one.
+  // Release 0.3.0 did not sync all snapshots, so a power cut can take this one.
   cluster.machine(2).disk.remove(newest);
   await cluster.start([2]);
   assert.equal(cluster.log(2).producers.transactions.firstOpen, undefined);
@@ -87,7 +90,7 @@ for (const when of ['', ', also after a restart'])
         await fixture.untilLeads(2);
       }
       const { disk } = cluster.machine(2);
-      const path = snapshotPath(cluster.log(2).directory, 2);
+      const path = snapshotPath(cluster.log(2).directory, 1);
       const snapshot = readFileIfAny(disk, path);
       assert.ok(snapshot !== undefined);
       await admin.set('topic', 'remote.storage.enable', 'true');

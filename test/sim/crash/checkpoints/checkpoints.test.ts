@@ -1,5 +1,6 @@
 // Runs the histories of hunt.ts. TEST_SCALE multiplies their number.
 
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scaled } from '../../../support/length.ts';
 import { seedOfRun } from '../../../support/seed.ts';
@@ -7,5 +8,6 @@ import { run } from './hunt.ts';
 
 test('no crash loses a record or a producer, with or without the journal', async () => {
   const first = seedOfRun(1);
-  for (let seed = first; seed < first + scaled(100); seed++) await run(seed, []);
+  for (let seed = first; seed < first + scaled(100); seed++)
+    await assert.doesNotReject(async () => run(seed, []));
 });
