@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { startBroker } from '../../sim/world/sim-broker.ts';
-import { SimClient } from '../../sim/world/sim-client.ts';
-import { SimWorld } from '../../sim/world/sim-world.ts';
+import { startBroker } from '../world/sim-broker.ts';
+import { SimClient } from '../world/sim-client.ts';
+import { SimWorld } from '../world/sim-world.ts';
 
 function withOrders(ignoresCase: boolean, work: (client: SimClient) => Promise<void>): Promise<void> {
   const world = new SimWorld(1);
