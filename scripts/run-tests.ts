@@ -2,6 +2,7 @@
  * Runs test suites, and prints the counts in the last line.
  *
  *   node scripts/run-tests.ts quick      what `make test` runs; `rest`: all other tests, except unchanged edges (scripts/tests/edges.ts)
+ *   node scripts/run-tests.ts core       all tests outside of the edges
  *   node scripts/run-tests.ts NAME...    the tests of folders, files or globs
  *
  * A failed test fails the run, and a broken guarantee of the product (test/support/violation.ts) ends it at once. A file runs a second time
@@ -38,7 +39,7 @@ if (asked.length === 0 || unknown.length > 0) {
   );
   process.exit(2);
 }
-process.env['TEST_UNCHANGED'] = leftOut.some(({ always }) => always !== undefined) ? '1' : '';
+process.env['TEST_LEFT_OUT'] = leftOut.map(({ suite }) => suite).join(' ');
 
 // A fault of one seed must also fail the repeat.
 process.env['TEST_FRESH_SEED'] = String(freshSeed());

@@ -1,18 +1,18 @@
 /**
- * The edges: expensive suites that test a small part of the project. CI leaves an edge out only if no file of its folders has changed since it
- * has passed. The file `test/passed.json` has the checksum of these files for each edge, as they were in the last run that passed.
+ * The edges: expensive suites that test a small part of the project. CI leaves an edge out only if none of its
+ * files has changed since it has passed. `test/passed.json` has the checksum of these files from that run.
  */
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { reachedFiles } from './edge-files.ts';
 
 export interface Edge {
   readonly suite: string;
-  /** The folders and files that the suite tests or reads. They lack its own folder, the broker, the command and most shared test code. */
+  /** The programs that the suite runs, and the files that it reads. edge-files.ts adds their imports. */
   readonly uses: readonly string[];
-  /** These files run in any case. With TEST_UNCHANGED=1, the runner tells them that their edge is left out. */
-  readonly always?: readonly string[];
+  /** These files run in any case. TEST_LEFT_OUT tells them which edges the run leaves out. */
+  readonly always: readonly string[];
 }
 
 const packageFiles = [
@@ -20,27 +20,22 @@ const packageFiles = [
   'package-lock.json',
   '.npmrc',
   'bin',
-  'scripts/build*.ts',
-  'scripts/prepare.cjs',
+  'scripts/build.ts',
+  'cli/launch.ts',
 ];
 const imageFiles = ['Dockerfile', '.dockerignore', 'image', 'scripts/image*.ts', ...packageFiles];
 
 export const edges: readonly Edge[] = [
   {
     suite: 'test/clients/console',
-    uses: [
-      'console',
-      'docs/operate/console.md',
-      'test/support/console',
-      'test/support/oidc',
-      'test/support/programs/browser.ts',
-      ...packageFiles,
-    ],
+    uses: ['console', 'docs/operate/console.md', 'test/support/oidc', ...packageFiles],
+    always: ['test/clients/console/pages.test.ts'],
   },
   {
     suite: 'test/kubernetes',
     uses: [
       'operator',
+      'broker/admin',
       'helm',
       'crds',
       'examples',
@@ -63,37 +58,37 @@ export const edges: readonly Edge[] = [
     suite: 'test/clients/image',
     uses: [
       'examples/compose.yaml',
-      'cli/kafka-tools/names.ts',
-      'test/clients/runbook/image-programs.ts',
-      'test/support/programs/docker-*.ts',
-      'test/support/programs/images.ts',
+      'broker/process/*image*.ts',
+      'broker/process/bitnami-*.ts',
       ...imageFiles,
     ],
+    always: ['test/clients/image/image.test.ts'],
   },
   {
     suite: 'test/process/package',
-    uses: ['docs/start/install.md', 'test/support/package', '.ci/send-record', 'systemd', ...packageFiles],
+    uses: [
+      'cli/testing/testing.ts',
+      'scripts/prepare.cjs',
+      'docs/start/install.md',
+      'systemd',
+      ...packageFiles,
+    ],
+    always: ['test/process/package/bundle.test.ts', 'test/process/package/tarball.test.ts'],
   },
 ];
 
 const recordFile = 'test/passed.json';
 
-/** Covers the names and contents of all files that Git does not ignore, committed or not. It is undefined without Git. */
+/** Covers the names and contents of the files, committed or not. It is undefined without Git. */
 export function checksumOf({ suite, uses }: Edge, root: string): string | undefined {
-  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', suite, ...uses];
-  const git = spawnSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: Infinity });
-  if (git.status !== 0 || git.stdout === '') return undefined;
+  const files = reachedFiles([suite, ...uses], root);
+  if (files.size === 0) return undefined;
   const hash = createHash('sha256');
-  for (const path of git.stdout.split('\0').slice(0, -1).sort()) {
-    const content = contentOf(join(root, path));
-    if (content !== undefined) hash.update(`${path}\0${content.length}\0`).update(content);
+  for (const path of [...files.keys()].sort()) {
+    const content = files.get(path)!;
+    hash.update(`${path}\0${content.length}\0`).update(content);
   }
   return hash.digest('hex');
-}
-
-/** Git also lists deleted files, and links to folders. */
-function contentOf(path: string): Buffer | undefined {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true ? readFileSync(path) : undefined;
 }
 
 function passedChecksums(root: string): Record<string, string> {

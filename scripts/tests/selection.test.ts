@@ -25,16 +25,20 @@ test('make test and the rest of CI run each file once', () => {
   );
 });
 
-test('unchanged edges leave out only their own files, and the story on Kubernetes stays', () => {
+test('unchanged edges leave out only their own files, and each keeps a test with the broker', () => {
   const files = new Set(select(['quick', 'rest'], false, edges).files);
   const ofEdge = /^test\/(?:clients\/(?:console|image)|process\/package|kubernetes)\//;
   assert.deepEqual(
     shortForms.filter((path) => files.has(path) === ofEdge.test(path)),
     [
+      'test/clients/console/pages.test.ts',
+      'test/clients/image/image.test.ts',
       'test/kubernetes/e2e/kubernetes.test.ts',
       'test/kubernetes/helm/chart.test.ts',
       'test/kubernetes/helm/mirror-alerts.test.ts',
       'test/kubernetes/workflows/workflows.test.ts',
+      'test/process/package/bundle.test.ts',
+      'test/process/package/tarball.test.ts',
     ],
   );
 });

@@ -1,5 +1,5 @@
 /** Chooses the files of a run, and tells which edges the run has proved. The choice depends only on the arguments and on the files. */
-import type { Edge } from './edges.ts';
+import { type Edge, edges } from './edges.ts';
 import { filesOf, isInside, isLong, quickFiles, testFiles } from './suites.ts';
 
 export interface Selection {
@@ -10,13 +10,15 @@ export interface Selection {
   readonly unknown: readonly string[];
 }
 
-/** `asked` has `quick`, `rest`, folders, files or globs. Only the short form of `rest` leaves out the edges in `unchanged`. */
+/** `asked` has `quick`, `rest`, `core`, folders, files or globs. Only the short form of `rest` leaves out the edges in `unchanged`. */
 export function select(asked: readonly string[], isLongForm: boolean, unchanged: readonly Edge[]): Selection {
   const leftOut = asked.includes('rest') && !isLongForm ? unchanged : [];
   const isLeftOut = (path: string): boolean =>
-    leftOut.some(({ suite, always = [] }) => isInside(path, suite) && !always.includes(path));
+    leftOut.some(({ suite, always }) => isInside(path, suite) && !always.includes(path));
   const filesOfName = (name: string): string[] => {
     if (name === 'quick') return quickFiles();
+    if (name === 'core')
+      return testFiles().filter((path) => !edges.some(({ suite }) => isInside(path, suite)));
     if (name !== 'rest') return filesOf(name);
     const quick = new Set(quickFiles());
     return testFiles().filter((path) => !quick.has(path) && !isLeftOut(path));

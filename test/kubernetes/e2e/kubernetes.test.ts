@@ -2,7 +2,7 @@
  * Caudal on a real Kubernetes, from `helm install` until nothing is left, with the commands of docs/kubernetes/operator.md. In between, the stories
  * run, a few at a time. They share the cluster and the operator, which cost more than any story.
  *
- * The runner sets TEST_UNCHANGED=1 if the operator and its chart have not changed since all stories passed. Then only one story runs, in
+ * The runner names this suite in TEST_LEFT_OUT if the operator and its chart have not changed since all stories passed. Then only one story runs, in
  * its short form. It shows that the brokers of this checkout still work under the operator.
  */
 import assert from 'node:assert/strict';
@@ -37,7 +37,8 @@ const keptKinds = /^(CustomResourceDefinition|APIService|Namespace) /;
 /** More stories keep two cores so busy that a rolling restart comes close to its timeout. */
 const storiesAtOnce = 3;
 
-if (process.env['TEST_UNCHANGED'] === '1' && skipElsewhere === false) describe('one story', oneStory);
+const isLeftOut = (process.env['TEST_LEFT_OUT'] ?? '').split(' ').includes('test/kubernetes');
+if (isLeftOut && skipElsewhere === false) describe('one story', oneStory);
 else describe('from installation to removal', { skip }, allStories);
 
 function oneStory(): void {
