@@ -1,12 +1,14 @@
 # Start with `make run` and `make test`. `make help` lists all targets.
 
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
+# `npm test` sets these, and the tested command would conclude that npm has started it.
+unexport npm_command npm_lifecycle_script
 SHELL := /bin/bash
 DATA ?= ./data
 INSTALLED := node_modules/.package-lock.json
 SOURCES := $(shell find common broker client operator console cli \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.svg' \) -not -name '*.test.ts' 2>/dev/null)
 
-.PHONY: help build run cluster test test-all suite long explore repeat test-costs programs lint format generate golden helm-golden
+.PHONY: help build run cluster test test-all suite long explore repeat test-costs coverage programs lint format generate golden helm-golden
 .PHONY: screenshots add-release bench bench-report image example-image deploy undeploy clean
 .DEFAULT_GOAL := build
 
@@ -18,7 +20,7 @@ $(INSTALLED): package-lock.json package.json
 	npm ci --loglevel=error
 	@touch $@
 
-dist/caudal.js: $(INSTALLED) $(SOURCES) $(wildcard scripts/build*.ts)
+dist/caudal.js: $(INSTALLED) $(SOURCES) $(wildcard scripts/build*.ts scripts/licences/*) scripts/late-codecs.ts scripts/source-maps.ts
 	node scripts/build.ts
 
 ## build: installs the packages and bundles the command; then run bin/caudal
@@ -63,6 +65,11 @@ repeat: build
 ## test-costs: prints the test files and suites that have used the most CPU time
 test-costs: $(INSTALLED)
 	@node scripts/tests/costs.ts
+
+## coverage: prints the lines of a folder that its unit tests and TESTS miss: FOLDER=broker/log/wal TESTS=a.test.ts
+coverage: build
+	node --test --experimental-test-coverage --test-coverage-exclude='**/*.test.ts' \
+	  --test-coverage-include="$${FOLDER:?name a folder}/**" "$$FOLDER/**/!(*.long).test.ts" $(TESTS)
 
 INSTALLERS := test/support/kubernetes/binaries.ts test/support/programs/s3/install.ts test/clients/old/install.ts \
   test/clients/mirror/move/install.ts test/clients/schemas/serializers/install.ts test/clients/arm/install.ts

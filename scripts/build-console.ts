@@ -5,6 +5,7 @@ import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build, type OutputChunk } from 'rolldown';
+import { mapOptions } from './source-maps.ts';
 
 const hashed = (name: string, text: string): string =>
   `assets/${name.replace('.', `-${createHash('sha256').update(text).digest('hex').slice(0, 8)}.`)}`;
@@ -20,6 +21,7 @@ export async function buildConsole(
     tsconfig: 'console/web/tsconfig.json',
     write: false,
     output: {
+      ...mapOptions,
       format: 'esm',
       minify: true,
       comments: false,

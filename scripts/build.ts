@@ -2,16 +2,18 @@
 // strip their types.
 //
 // The files of the bundle are in one archive, which a process keeps open (cli/release/code-files.ts). All packages are bundled, except the
-// `dependencies` of package.json, which are native addons. dist/LICENSES.txt has the licences.
+// `dependencies` of package.json, which are native addons.
 
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { build, type ChunkingContext, type OutputChunk, type Plugin, rolldown } from 'rolldown';
 
 import { writeArchive } from './build-archive.ts';
 import { buildConsole } from './build-console.ts';
+import { writeLibraries } from './build-libraries.ts';
 import { buildTesting } from './build-testing.ts';
 import { lateCodecs } from './late-codecs.ts';
+import { mapOptions, mapsFolder, writeMaps } from './source-maps.ts';
 
 /**
  * pino can write to files and threads. It gets a stream here, and these packages would delay each start. They are replaced by classes
@@ -70,8 +72,11 @@ const bundledGrpc: Plugin = {
   name: 'gRPC in the bundle',
   transform: {
     filter: { id: /\/@opentelemetry\/otlp-grpc-exporter-base\// },
-    handler: (code) =>
-      code.replaceAll('__require("', 'require("').replace(/^var __require = .*$/m, 'var __require;'),
+    handler: (code) => ({
+      code: code.replaceAll('__require("', 'require("').replace(/^var __require = .*$/m, 'var __require;'),
+      // No line moves, so the source map stays valid.
+      map: null,
+    }),
   },
 };
 
@@ -81,7 +86,10 @@ const bundledPrettyLogs: Plugin = {
   name: 'pino-pretty beside the bundle',
   transform: {
     filter: { id: /\/common\/telemetry\/logs\.ts$/ },
-    handler: (code) => code.replace(/require\(['"]pino-pretty['"]\)/, `require('../${prettyLogsFile}')`),
+    handler: (code) => ({
+      code: code.replace(/require\(['"]pino-pretty['"]\)/, `require('../${prettyLogsFile}')`),
+      map: null,
+    }),
   },
 };
 
@@ -123,7 +131,7 @@ function reachableFrom(start: string, importsOf: (id: string) => readonly string
 const minify = { compress: { target: 'node24' }, mangle: false, codegen: { removeWhitespace: true } };
 
 // bin/caudal keeps the compiled code and the copies of the bundle in build/.
-for (const folder of ['dist', 'build/code-cache', 'build/code-copies'])
+for (const folder of ['dist', 'build/code-cache', 'build/code-copies', mapsFolder])
   rmSync(folder, { recursive: true, force: true });
 const bundler = await rolldown({
   input: { command: commandEntry },
@@ -140,6 +148,7 @@ const bundler = await rolldown({
   preserveEntrySignatures: false,
 });
 const { output } = await bundler.generate({
+  ...mapOptions,
   // V8 can store the code of a script that has run, but not that of an ES module (cli/bundle-loader.ts).
   format: 'cjs',
   strict: true,
@@ -174,7 +183,16 @@ for (const [entryFileNames, input] of Object.entries(threadEntries)) {
     input,
     platform: 'node',
     write: false,
-    output: { entryFileNames, format: 'cjs', strict: true, comments: false, minify },
+    output: {
+      ...mapOptions,
+      // `threadProgram` puts its own code before the first line, which would move the columns of a stack trace.
+      postBanner: '// A worker thread.',
+      entryFileNames,
+      format: 'cjs',
+      strict: true,
+      comments: false,
+      minify,
+    },
   });
   threadChunks.push(built.output[0]);
 }
@@ -200,10 +218,8 @@ const prettyLogs = await build({
 await buildTesting();
 const pageChunks = await buildConsole('dist/console');
 writeFileSync('dist/package.json', '{ "type": "commonjs" }\n');
-writeFileSync(
-  'dist/LICENSES.txt',
-  licencesOf([...chunks, ...threadChunks, prettyLogs.output[0], ...pageChunks]),
-);
+writeLibraries('dist', [...chunks, ...threadChunks, prettyLogs.output[0], ...pageChunks]);
+writeMaps([...chunks, ...threadChunks, ...pageChunks]);
 // Only tests read these two.
 writeFileSync('dist/modules.json', JSON.stringify(modulesOf(chunks)));
 writeFileSync('dist/code-index.json', JSON.stringify(codeIndex));
@@ -220,31 +236,4 @@ function modulesOf(
       ),
     ]),
   );
-}
-
-/** The licences of all packages that have code in the bundle. */
-function licencesOf(files: readonly OutputChunk[]): string {
-  const folders = new Set<string>();
-  for (const { modules } of files)
-    for (const [id, { renderedLength }] of Object.entries(modules)) {
-      const folder = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id)?.[0];
-      if (folder !== undefined && renderedLength > 0) folders.add(folder);
-    }
-  return [...folders]
-    .sort()
-    .map(licenceOf)
-    .join(`\n${'-'.repeat(80)}\n\n`);
-}
-
-function licenceOf(folder: string): string {
-  const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
-    readonly name: string;
-    readonly version: string;
-    readonly license: string;
-  };
-  const texts = readdirSync(folder)
-    .filter((file) => /^(?:licen[cs]e|notice|copying)/i.test(file))
-    .map((file) => join(folder, file))
-    .filter((file) => statSync(file).isFile());
-  return `${name} ${version} (${license})\n\n${texts.map((file) => readFileSync(file, 'utf8')).join('\n')}`;
 }

@@ -59,7 +59,11 @@ export function lateCodecs(): Plugin {
     load: (id) => (modules.has(id) ? { code: modules.get(id)!, moduleType: 'ts' } : undefined),
     renderChunk(code) {
       if (!code.includes(placeholder)) return undefined;
-      return code.replace(placeholder, `require("./${basename(this.getFileName(chunk))}")`);
+      // No line moves, so the source map stays valid.
+      return {
+        code: code.replace(placeholder, `require("./${basename(this.getFileName(chunk))}")`),
+        map: null,
+      };
     },
   };
 }

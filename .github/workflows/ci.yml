@@ -1,10 +1,11 @@
-# Runs all tests for each push and pull request, and starts the package on the systems that the tests do not cover.
+# Runs all tests for each push, pull request and release, and starts the package on the systems that the tests do not cover.
 name: ci
 
 on:
   push:
     branches: ['**']
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -15,6 +16,11 @@ defaults:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        # Together, these are all tests. None of them is left out because of test/passed.json.
+        suite: [core, test/clients/console, test/clients/image, test/kubernetes, test/process/package]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
@@ -42,6 +48,8 @@ jobs:
           cache: false
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
+        env:
+          CI_SUITE: ${{ matrix.suite }}
 
   package:
     strategy:

@@ -1,4 +1,4 @@
-# Publishes the package, the image and the chart for a tag such as v0.4.0. It needs the secret NPM_TOKEN.
+# Publishes the package, the image and the chart for a tag such as v0.4.0. npm must know this file as a trusted publisher.
 name: release
 
 on:
@@ -27,8 +27,6 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # The tests compare with earlier releases.
-          fetch-depth: 0
           persist-credentials: false
       - name: Compare the tag with the versions
         id: names
@@ -43,10 +41,40 @@ jobs:
           # The name of an image has no capital letters.
           repository=$(tr '[:upper:]' '[:lower:]' <<<"$GITHUB_REPOSITORY")
           printf 'version=%s\nrepository=%s\n' "$version" "$repository" >>"$GITHUB_OUTPUT"
-      - run: make lint test
+
+  test:
+    needs: check
+    uses: ./.github/workflows/ci.yml
+
+  audit:
+    uses: ./.github/workflows/audit.yml
+
+  pack:
+    # This job runs the code of dependencies, so it has no right to publish.
+    needs: check
+    runs-on: ubuntu-latest
+    env:
+      VERSION: ${{ needs.check.outputs.version }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Build the package, its SBOM and its source maps
+        id: pack
+        run: |
+          # npm compares this field with the repository that publishes.
+          npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+          mkdir release
+          SOURCE_MAPS=1 npm pack --pack-destination release
+          cp dist/sbom.cdx.json "release/caudal-$VERSION.cdx.json"
+          tar -czf "release/caudal-$VERSION-source-maps.tar.gz" -C build source-maps
+      - uses: actions/upload-artifact@v6
+        with:
+          name: release
+          path: release
 
   image:
-    needs: check
+    needs: [check, test, audit, pack]
     runs-on: ubuntu-latest
     permissions:
       contents: read
@@ -96,21 +124,36 @@ jobs:
           helm registry login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
           helm push "caudal-$VERSION.tgz" "oci://$REGISTRY/${REPOSITORY%/*}/charts"
 
+  files:
+    needs: chart
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          name: release
+      - name: Publish the files as a release on GitHub
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh release create "$GITHUB_REF_NAME" ./caudal-* --repo "$GITHUB_REPOSITORY" --verify-tag \
+            --notes "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md"
+
   package:
     # Last, because npm accepts a version only once.
-    needs: [check, chart]
+    needs: [check, files]
     runs-on: ubuntu-latest
+    permissions:
+      id-token: write
     env:
       VERSION: ${{ needs.check.outputs.version }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v7
         with:
-          persist-credentials: false
-      - run: npm pack
-      - name: Publish the package
-        env:
-          TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          registry=$(npm config get registry)
-          npm config set "${registry#*:}:_authToken" "$TOKEN"
-          npm publish "./caudal-$VERSION.tgz"
+          name: release
+      - uses: actions/setup-node@v5
+        with:
+          # Trusted publishing needs npm 11.5.1 or later.
+          node-version: 26
+      - run: npm publish "./caudal-$VERSION.tgz"

@@ -3,19 +3,20 @@ import assert from 'node:assert/strict';
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { parse } from 'yaml';
 
 import { version } from '../../../common/base/version.ts';
+import { edges } from '../../../scripts/tests/edges.ts';
+import { select } from '../../../scripts/tests/selection.ts';
 import { cached } from '../../support/cache.ts';
 import { has } from '../../support/programs/debian-package.ts';
 import { kubernetesTools } from '../../support/kubernetes/tools.ts';
 import { mustRun, type Output, run } from '../../support/process.ts';
 import { root } from '../../support/repository.ts';
 import { folderFor } from '../../support/package/user.ts';
+import { runStep, workflowJobs, workflowPath } from '../../support/package/workflow.ts';
 
-const path = join(root, '.github/workflows/release.yml');
+const path = workflowPath('release');
 const text = await readFile(path, 'utf8');
-const { jobs } = parse(text) as { jobs: Record<string, { steps: Array<{ id?: string; run?: string }> }> };
 const linters = ['actionlint=1.7.12', 'shellcheck'];
 
 async function lintersFolder(): Promise<string> {
@@ -26,13 +27,6 @@ async function lintersFolder(): Promise<string> {
     await rm(join(into, 'packages'), { recursive: true, force: true });
   });
   return join(folder, 'programs/bin');
-}
-
-function runStep(id: string, cwd: string, env: Readonly<Record<string, string>>): Promise<Output> {
-  const step = Object.values(jobs)
-    .flatMap(({ steps }) => steps)
-    .find((one) => one.id === id);
-  return run('bash', ['-eo', 'pipefail', '-c', step!.run!], { cwd, env });
 }
 
 const skip = !(await has('micromamba')) && 'this machine lacks micromamba';
@@ -48,7 +42,7 @@ test('actionlint accepts the workflows, and finds planted mistakes', { skip }, a
   const planted = await lint(
     text
       .replace('check.outputs.version', 'check.outputs.versoin')
-      .replace('"$TOKEN"\n          npm', '$TOKEN\n          npm'),
+      .replace('"$GITHUB_ACTOR"', '$GITHUB_ACTOR'),
   );
   assert.match(planted.stdout.toString(), /versoin/);
   assert.match(planted.stdout.toString(), /SC2086/);
@@ -76,4 +70,28 @@ test('the released chart runs the released image', async (context) => {
   const rendered = (await mustRun('helm', template, { cwd, env })).stdout.toString();
   const images = [...rendered.matchAll(/^\s+image: "?([^"\s]+)/gm)].map(([, image]) => image);
   assert.deepEqual(new Set(images), new Set([`registry.example/example/caudal:${version}`]));
+});
+
+test('the jobs of CI run each test once, also if all edges have passed before', () => {
+  const { strategy, steps = [] } = workflowJobs('ci')['test']!;
+  assert.match(steps.find((step) => step.run === '.ci/run')!.env!['CI_SUITE']!, /matrix\.suite/);
+  assert.deepEqual(
+    strategy!.matrix['suite']!.flatMap((suite) => select([suite], false, edges).files).sort(),
+    select(['quick', 'rest'], false, []).files.toSorted(),
+  );
+});
+
+test('each job that may publish waits for all tests and for the audit, and uses no stored secret', () => {
+  const jobs = workflowJobs('release');
+  const awaitedBy = (name: string): string[] =>
+    [jobs[name]!.needs ?? []]
+      .flat()
+      .flatMap((needed) => [jobs[needed]!.uses ?? needed, ...awaitedBy(needed)]);
+  const publishing = Object.keys(jobs).filter((name) => jobs[name]!.permissions !== undefined);
+  assert.deepEqual(publishing, ['image', 'chart', 'files', 'package']);
+  for (const name of publishing)
+    for (const needed of ['./.github/workflows/ci.yml', './.github/workflows/audit.yml', 'pack'])
+      assert.ok(awaitedBy(name).includes(needed), `${name} needs ${needed}`);
+  assert.deepEqual(jobs['package']!.permissions, { 'id-token': 'write' });
+  assert.doesNotMatch(text, /secrets\./);
 });

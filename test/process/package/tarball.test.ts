@@ -1,23 +1,30 @@
 // The tarball of `npm pack`: its content, and its installs with the system's Node.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync, globSync, statSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import ownManifest from '../../../package.json' with { type: 'json' };
+import { withSourcePositions } from '../../../scripts/source-maps.ts';
 import { assertServesPage } from '../../support/console/page.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun } from '../../support/process.ts';
 import { callRegistry } from '../../support/registry-call.ts';
 import { root, trackedFiles } from '../../support/repository.ts';
-import { installedPackage, npm, userEnv } from '../../support/package/installed.ts';
+import { type BuiltCode, builtCode } from '../../support/package/built-code.ts';
+import { installedPackage, userEnv } from '../../support/package/installed.ts';
 import { assertWorks, folderFor, started } from '../../support/package/user.ts';
+import { runStep } from '../../support/package/workflow.ts';
 
 const installed = await installedPackage();
 const timeoutMs = 600_000;
+const { version } = ownManifest;
+
+const installedText = (path: string): string => readFileSync(join(installed.packageFolder, path), 'utf8');
 
 const filesOf = async (tarball: string): Promise<string[]> =>
   (await mustRun('tar', ['-tzf', tarball])).stdout.toString().trim().split('\n').sort();
@@ -44,7 +51,7 @@ test('the tarball holds only what runs, and is smaller than 13 MB', async () => 
     /^package\/(?:LICENSE|README\.md|package\.json|bin\/[\w-]+\.(?:c?js|json)|dist\/.*|systemd\/caudal@\.service)$/;
   const files = await filesOf(installed.tarball);
   assert.deepEqual(
-    files.filter((path) => !runs.test(path) || /\.test\.|modules\.json|code-index/.test(path)),
+    files.filter((path) => !runs.test(path) || /\.test\.|modules\.json|code-index|\.map\b/.test(path)),
     [],
   );
   const sizes = files.map(
@@ -53,7 +60,29 @@ test('the tarball holds only what runs, and is smaller than 13 MB', async () => 
   assert.ok(sizes.reduce((sum, size) => sum + size) < 13_000_000);
 });
 
-test('`npm pack` builds first, and packs the same files', async (context) => {
+/** The position of a failed assertion leads to the same words in the source, also in a thread. */
+function assertMapsFit({ folder, names, read }: BuiltCode, maps: string): void {
+  const words = 'new AssertionError(';
+  const frames = names.flatMap((name) =>
+    read(name)
+      .split('\n')
+      .flatMap((line, at) =>
+        line.includes(words) ? [`at f (${folder}/${name}:${at + 1}:${line.lastIndexOf(words) + 1})`] : [],
+      ),
+  );
+  assert.match(frames.join(), /common-.*-thread\.js:/);
+  assert.doesNotMatch(frames.join(), /\.js:1:/, 'a thread gets other code before its first line');
+  for (const frame of frames) {
+    const translated = withSourcePositions(frame, maps);
+    const [, path, line, column] =
+      /^at f \(([\w/-]+\.ts):(\d+):(\d+)\)$/.exec(translated) ?? assert.fail(translated);
+    const source = readFileSync(join(root, path!), 'utf8').split('\n')[Number(line) - 1]!;
+    assert.ok(source.startsWith(words, Number(column) - 1), translated);
+  }
+  assert.equal(withSourcePositions('at /app/other.js:1:2', maps), 'at /app/other.js:1:2');
+}
+
+test('a release builds first, packs the same files, and has its SBOM and source maps beside them', async (context) => {
   const clone = await folderFor(context);
   for (const { path, text } of trackedFiles().filter((file) => !/^(?:test|bench)\//.test(file.path))) {
     await mkdir(dirname(join(clone, path)), { recursive: true });
@@ -62,10 +91,39 @@ test('`npm pack` builds first, and packs the same files', async (context) => {
   await symlink(join(root, 'node_modules'), join(clone, 'node_modules'));
   await mkdir(join(clone, 'dist'));
   await writeFile(join(clone, 'dist/caudal.js'), 'an old build');
-  const name = (await npm(clone, ['pack', '--silent'])).trim();
+  const github = { GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'Example/Caudal' };
+  const { code, stderr } = await runStep('pack', clone, { ...userEnv, ...github, VERSION: version });
+  assert.equal(code, 0, stderr);
+  const prefix = join(clone, `release/caudal-${version}`);
   const withoutHashes = async (tarball: string): Promise<string[]> =>
     (await filesOf(tarball)).map((path) => path.replace(/-[\w-]{8}\.js$|-\w{16}\.bin$/, '')).sort();
-  assert.deepEqual(await withoutHashes(join(clone, name)), await withoutHashes(installed.tarball));
+  assert.deepEqual(await withoutHashes(`${prefix}.tgz`), await withoutHashes(installed.tarball));
+  const manifest = await mustRun('tar', ['-xzOf', `${prefix}.tgz`, 'package/package.json']);
+  assert.ok(manifest.stdout.includes('"git+https://git.example/Example/Caudal.git"'));
+  assert.equal(readFileSync(`${prefix}.cdx.json`, 'utf8'), installedText('dist/sbom.cdx.json'));
+  await mustRun('tar', ['-xzf', `${prefix}-source-maps.tar.gz`], { cwd: clone });
+  assertMapsFit(builtCode(join(clone, 'dist')), join(clone, 'source-maps'));
+});
+
+test('the package names each bundled library in its SBOM, and has the text of its licence', () => {
+  const { components } = JSON.parse(installedText('dist/sbom.cdx.json')) as {
+    readonly components: readonly Readonly<Record<'name' | 'version' | 'purl', string>>[];
+  };
+  const urls = components.map(({ purl }) => purl);
+  assert.equal(new Set(urls).size, urls.length);
+  // Libraries of the command, a thread, the page of the console and the terminal's log, and an addon.
+  const versions = { ...ownManifest.dependencies, ...ownManifest.devDependencies };
+  for (const name of ['fastify', '@cfworker/json-schema', 'preact', 'pino-pretty', 'snappy'] as const)
+    assert.ok(urls.includes(`pkg:npm/${name.replace('@', '%40')}@${versions[name]}`), name);
+  assert.ok(!components.some(({ name }) => name === 'rolldown'));
+  const entries = installedText('dist/LICENSES.txt').split(`\n${'-'.repeat(80)}\n\n`);
+  const withoutText = components.filter(
+    (one) => !entries.some((entry) => entry.startsWith(`${one.name} ${one.version} (`) && entry.length > 500),
+  );
+  assert.deepEqual(
+    withoutText.map(({ name }) => name),
+    Object.keys(ownManifest.dependencies),
+  );
 });
 
 test("the install leaves the user's scripts on the user's Node", () => {
