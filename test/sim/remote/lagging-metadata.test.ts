@@ -19,6 +19,7 @@ test('a broker whose metadata lagged behind a restore point owns its objects aga
     metadata: { image: () => image },
     store: { listWithTerms },
     periodMs: 10_000,
+    isProven: () => false,
   } as unknown as OwnershipOptions);
   await ownership.refresh();
   await ownership.refresh();

@@ -33,8 +33,8 @@ export interface TakeoverOrder {
 type TakeoverGround =
   | { readonly kind: 'none' }
   | { readonly kind: 'confirmed' }
-  /** `marks` are the owner's signs at the end of the watch. */
-  | { readonly kind: 'watched'; readonly marks: string };
+  /** `fingerprint` is that of the owner's signs at the end of the watch. */
+  | { readonly kind: 'watched'; readonly fingerprint: string };
 
 const pollMsMax = 5_000;
 
@@ -68,15 +68,15 @@ export class OwnerWatch {
       await this.#refuse(
         `${name} has written the restore point, and this cluster is ${ownName || 'unnamed'}`,
       );
-    this.#ground = { kind: 'watched', marks: await this.#untilSilent(owner) };
+    this.#ground = { kind: 'watched', fingerprint: await this.#untilSilent(owner) };
   }
 
   /** False if the bucket has another owner by now, or its owner has returned. The restore must then begin again. */
   async isStillFree(): Promise<boolean> {
     const ground = this.#ground;
     assert(ground.kind !== 'none', 'a restore takes the bucket only after a watch or a confirmation');
-    const { owner, marks } = await this.#readSigns();
-    return owner === this.#ownerName && (ground.kind === 'confirmed' || marks === ground.marks);
+    const { owner, fingerprint } = await this.#readSigns();
+    return owner === this.#ownerName && (ground.kind === 'confirmed' || fingerprint === ground.fingerprint);
   }
 
   async #readOwner(): Promise<WatchedOwner> {
@@ -97,12 +97,12 @@ export class OwnerWatch {
     const newest = (await store.list()).at(-1);
     return {
       owner: newest && ownerOfPoint(newest),
-      marks: `${heartbeat?.mark} ${newest?.key}`,
+      fingerprint: `${heartbeat?.nonce} ${newest?.key}`,
       heartbeatMs: heartbeat?.intervalMs ?? 0,
     };
   }
 
-  /** Resolves to the last marks of the owner. */
+  /** Resolves to the last fingerprint of the owner. */
   async #untilSilent(owner: WatchedOwner): Promise<string> {
     const { writer } = owner;
     const run = this.#run;
@@ -128,7 +128,7 @@ export class OwnerWatch {
       });
     }
     if (silence.verdict === 'alive') await this.#refuse(`${who} is alive`);
-    return silence.signs.marks;
+    return silence.signs.fingerprint;
   }
 
   get #confirmation(): string {

@@ -1,9 +1,13 @@
-// Knows if this node is part of the cluster that owns the bucket, and not of a copy of it. Two things prove that:
+// Knows if the data folder of this node may be a copy.
 //
-// - A term names this process (`broker/features/bucket/rules/term.ts`).
-// - The data folder is in the same place as when a term last named its process. That process is dead, because this one has the lock.
+// Somebody starts a snapshot of our volumes. Both clusters have one id, but only one may write to the bucket.
+// This node is no copy if the last claim on the bucket (`../rules/term.ts`) lists its process.
 //
-// The file `bucket-place` has that place. It is not synced, because its loss only costs the wait for a new term.
+// The node then stores the place of its folder in the file `bucket-place`: boot id, device, inode and
+// creation time. A later process in the same place is no copy either: it has the lock, so the listed process
+// is dead. The file is not synced, because its loss only costs the wait for a new term.
+//
+// See `docs/internals/object-storage.md#a-copy-of-the-data-folders`.
 
 import type { Uuid } from '../../../../common/base/brand.ts';
 import { type Disk, DiskError, type FolderPlace } from '../../../../common/port/disk.ts';

@@ -1,19 +1,18 @@
-// Finds out if this cluster still owns the objects in its bucket. It does not in two cases:
+// Finds out if this cluster still owns the objects in its bucket.
 //
-// - `superseded`: the bucket has a restore point that the metadata does not know. Another cluster was restored
-//   from the bucket, or the disks are older than the bucket, as after a restore from volume snapshots. A later term of
-//   a copy or of the original has the same effect (`term-keeper.ts`).
-// - `wrong-bucket`: the bucket lacks the last point of this cluster. The URL is probably wrong, and objects
-//   that were uploaded there would be lost when the URL is corrected.
+// For example, the metadata knows the restore points up to 7. If the bucket has point 8, another cluster has
+// written it, or these disks are an old snapshot: the problem is `superseded`. If the newest point is 6, the
+// problem is `wrong-bucket`: objects that were uploaded there would be lost when the URL is corrected.
+// `--adopt-bucket` accepts such a bucket, or takes one back (`../../backups/points/give-back.ts`).
 //
-// The check runs before a put or a delete, unless its last result is recent. So a cluster from old snapshots changes no
-// object. The active controller also repeats it while the cluster is idle (`../../backups/points/restore-points.ts`).
+// The check runs before a put or a delete, unless its last result is recent. The active controller also
+// repeats it while the cluster is idle (`../../backups/points/restore-points.ts`).
 //
-// An administrator can let the cluster *adopt* a bucket that lacks its earlier points. That ends `wrong-bucket`. The same command
-// takes the bucket back from another cluster (`../../backups/points/give-back.ts`).
+// See `docs/internals/object-storage.md#the-owner-of-a-bucket`.
 
 import type { BucketProblem } from '../../../../common/admin-api/bucket-status.ts';
 import { restoreStateOf, type RestoreState } from '../../../core/metadata/feature-records/restore-state.ts';
+import { type BucketAccess, bucketAccess } from '../rules/bucket-access.ts';
 import type { ListedPoint } from '../rules/point-key.ts';
 import { type ListedTerm, listingPeriods, type SortedTerms, sortTerms, lastHeld } from '../rules/term.ts';
 import type { BrokerPorts } from '../../../ports.ts';
@@ -46,8 +45,8 @@ export class Ownership {
   #rivalProblem: BucketProblem | undefined;
   #listedTerms: readonly ListedTerm[] = [];
   #terms: SortedTerms = { all: [], open: [], ofRivals: [] };
-  #askedAt = -Infinity;
-  #asking: Promise<void> | undefined;
+  #listedAt = -Infinity;
+  #listing: Promise<void> | undefined;
 
   constructor(options: OwnershipOptions) {
     this.#options = options;
@@ -62,14 +61,23 @@ export class Ownership {
     return this.#verdict.kind === 'owner';
   }
 
+  get #access(): BucketAccess {
+    return bucketAccess({
+      ownsPoints: this.ownsPoints,
+      isRivalStored: this.#rivalProblem !== undefined,
+      rivalTerms: this.#terms.ofRivals,
+      isProven: this.#options.isProven(),
+    });
+  }
+
   /** True if no other cluster is known to own the objects. Reads may then trust them. */
   get isConfirmed(): boolean {
-    return this.ownsPoints && this.#rivalProblem === undefined && this.rival === undefined;
+    return this.#access !== 'none';
   }
 
   /** True if it is also proven that no copy or original of this cluster changes the objects. */
   get mayChange(): boolean {
-    return this.isConfirmed && this.#terms.ofRivals.length === 0 && this.#options.isProven();
+    return this.#access === 'write';
   }
 
   /** The terms of the last listing. */
@@ -87,7 +95,7 @@ export class Ownership {
     const state = this.#state;
     this.#terms = sortTerms(this.#listedTerms, state);
     const found = { reason: 'superseded', message: rivalMessage(state.rival) } as const;
-    this.#rivalProblem = this.#next(this.#rivalProblem, state.rival === '' ? undefined : found);
+    this.#rivalProblem = this.#nextProblem(this.#rivalProblem, state.rival === '' ? undefined : found);
   }
 
   /**
@@ -100,18 +108,18 @@ export class Ownership {
 
   /** Checks again, unless the last result is recent. Rejects with ObjectStoreError. */
   async refresh(periodsMax: number = listingPeriods): Promise<void> {
-    const isRecent = this.#options.ports.clock.monotonic() - this.#askedAt < periodsMax * this.periodMs;
+    const isRecent = this.#options.ports.clock.monotonic() - this.#listedAt < periodsMax * this.periodMs;
     if (isRecent && !isVerdictOutdated(this.#verdict, this.#state)) return;
-    await (this.#asking ??= this.#ask().finally(() => (this.#asking = undefined)));
+    await (this.#listing ??= this.#list().finally(() => (this.#listing = undefined)));
   }
 
   /** Checks with a listing that begins after this call. Rejects with ObjectStoreError. */
   async listAgain(): Promise<void> {
-    await this.#asking;
+    await this.#listing;
     await this.refresh(0);
   }
 
-  async #ask(): Promise<void> {
+  async #list(): Promise<void> {
     const { ports, store } = this.#options;
     const beganAt = ports.clock.monotonic();
     // The id is read before the listing, because a point that is written during the listing may be missing in it.
@@ -119,8 +127,8 @@ export class Ownership {
     const { points, terms } = await store.listWithTerms(lastId ?? firstUnknownPointId(this.#state));
     this.#listedTerms = terms;
     this.onMetadata();
-    this.#answer(points, lastId);
-    this.#askedAt = beganAt;
+    this.#updateVerdict(points, lastId);
+    this.#listedAt = beganAt;
   }
 
   get #state(): RestoreState {
@@ -129,13 +137,13 @@ export class Ownership {
 
   /** Updates `problem` from a listing of the points that the caller has made. The active controller uses it. */
   judge(points: readonly ListedPoint[]): void {
-    this.#answer(points, lastWrittenPointId(this.#state));
+    this.#updateVerdict(points, lastWrittenPointId(this.#state));
   }
 
   /** A broker whose metadata lags may wrongly find a problem. So a problem is not final: a later listing can end it. */
-  #answer(points: readonly ListedPoint[], lastId: string | undefined): void {
+  #updateVerdict(points: readonly ListedPoint[], lastId: string | undefined): void {
     const unknownId = firstUnknownPointId(this.#state);
-    const problem = this.#next(this.#pointsProblem, ownerProblemOf(points.at(-1), lastId, unknownId));
+    const problem = this.#nextProblem(this.#pointsProblem, ownerProblemOf(points.at(-1), lastId, unknownId));
     this.#verdict = problem === undefined ? { kind: 'owner' } : { kind: 'not-owner', problem, unknownId };
   }
 
@@ -144,7 +152,10 @@ export class Ownership {
   }
 
   /** Returns the problem that holds now, and logs a change. A problem with the same reason keeps its text and its time. */
-  #next(before: BucketProblem | undefined, found: OwnerProblem | undefined): BucketProblem | undefined {
+  #nextProblem(
+    before: BucketProblem | undefined,
+    found: OwnerProblem | undefined,
+  ): BucketProblem | undefined {
     const { ports } = this.#options;
     if (found?.reason === before?.reason) return before;
     if (found === undefined) ports.logger.info('this cluster owns its objects again', {});

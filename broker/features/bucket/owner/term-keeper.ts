@@ -1,14 +1,17 @@
-// Begins the terms of a cluster while this node is the active controller (`broker/features/bucket/rules/term.ts`). A term is due when a process has
-// registered, and when a rival asks. So the original answers its copy, and a copy from before a restart is outdated.
+// Claims the bucket with a new term (`../rules/term.ts`), while this node is the active controller. A term is
+// due when a process has registered, and when a rival asks. So the original answers its copy, and a copy from
+// before a restart is outdated.
 //
-//   commit the term -> [write `asks`, and wait] -> write `holds` -> list -> commit that it is held -> delete the earlier terms
+//   1. Commit the term to `openTerms` in the metadata.
+//   2. If the data folder may be a copy (`folder-proof.ts`), write `asks`, and wait for the original.
+//   3. Write `holds`, and list the terms. If a rival holds one too, delete our own, and stop.
+//   4. Commit that the term is held, and delete the earlier terms.
 //
-// Only a node without proof asks and waits (`folder-proof.ts`). A cluster that lists a later term which a rival holds is superseded. Two
-// rivals that write `holds` at once both list afterwards, so at least one sees the other, and deletes its own term.
+// Two rivals that write `holds` at once both list afterwards, so at least one sees the other.
 //
-// A controller without proof first skips what an original may have used (`../rules/epoch-skip.ts`).
+// A possible copy first skips the leader epochs that its original may have used (`../rules/epoch-skip.ts`).
 //
-// A term is *open* between its two commits. A node has *proof* if it knows that its data folder was not copied from another cluster.
+// See `docs/internals/object-storage.md#a-copy-of-the-data-folders`.
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
@@ -56,7 +59,7 @@ class InterruptedError extends Error {
 export class TermKeeper {
   readonly #options: TermKeeperOptions;
   /** The term that this process has begun last. A retry uses it again. */
-  #begun: Pick<Term, 'number' | 'mark'> | undefined;
+  #begun: Pick<Term, 'number' | 'nonce'> | undefined;
   #isRunning = false;
   /** The failures since the last success. */
   #failures: { readonly count: number; readonly message: string } | undefined;
@@ -122,7 +125,7 @@ export class TermKeeper {
   async #work(): Promise<void> {
     const { link } = this.#options;
     if (await this.#findsRival()) return;
-    if (this.#state.rival !== '') await this.#note({ rival: '' });
+    if (this.#state.rival !== '') await this.#commit({ rival: '' });
     if (!this.#isDue) return;
     const holder = lastHeld(link.ownership.terms.all);
     const term = await this.#begin();
@@ -148,7 +151,7 @@ export class TermKeeper {
       await calls.pause(ports.random.uint32() % 1_000);
       await ownership.listAgain();
     }
-    if (ownership.rival !== undefined && this.#state.rival === '') await this.#note({ rival: rival.key });
+    if (ownership.rival !== undefined && this.#state.rival === '') await this.#commit({ rival: rival.key });
     return true;
   }
 
@@ -157,9 +160,9 @@ export class TermKeeper {
     const state = this.#state;
     const open = state.openTerms.split(' ').filter((id) => id !== '');
     if (this.#begun === undefined || open.at(-1) !== termId(this.#begun)) {
-      const mark = ports.random.uint32().toString(16).padStart(8, '0');
-      this.#begun = { number: nextTermNumber(state.term, open, link.ownership.terms.all), mark };
-      await this.#note({ openTerms: [...open, termId(this.#begun)].slice(-openTermsMax).join(' ') });
+      const nonce = ports.random.uint32().toString(16).padStart(8, '0');
+      this.#begun = { number: nextTermNumber(state.term, open, link.ownership.terms.all), nonce };
+      await this.#commit({ openTerms: [...open, termId(this.#begun)].slice(-openTermsMax).join(' ') });
     }
     return { ...this.#begun, owner: ownerIn(state), periodMs: link.ownership.periodMs };
   }
@@ -188,7 +191,7 @@ export class TermKeeper {
     // Another controller may have come and gone meanwhile. This commit would make its later term look like that of a rival.
     if (!this.#state.openTerms.endsWith(termId(term))) throw new InterruptedError();
     const { isCopied } = proof;
-    await this.#note({
+    await this.#commit({
       term: term.number,
       openTerms: '',
       termMembers: membersIn(metadata.image()).join(' '),
@@ -210,7 +213,7 @@ export class TermKeeper {
     return link.calls.put(termKey(link.points.clusterId, term), [content], crc);
   }
 
-  async #note(changes: Partial<RestoreState>): Promise<void> {
+  async #commit(changes: Partial<RestoreState>): Promise<void> {
     const command = { begun: this.#state.begun, changes };
     if (!this.#mayWork || !(await this.#options.controller.propose('noteRestorePoint', command)))
       throw new InterruptedError();

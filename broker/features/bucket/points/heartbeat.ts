@@ -3,6 +3,8 @@
 //   CLUSTER/heartbeat      interval in ms u32 | random u64 | CRC-32C of all before it, u32
 //
 // It has no time, because the clocks of two clusters may differ. A restore watches whether it changes (`../../backups/restore/owner-watch.ts`).
+//
+// See `docs/internals/object-storage.md#the-owner-of-a-bucket`.
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { clusterPrefix } from '../rules/object-key.ts';
@@ -13,7 +15,7 @@ import type { PointStore } from './point-store.ts';
 export interface Heartbeat {
   readonly intervalMs: number;
   /** Differs in each heartbeat. */
-  readonly mark: bigint;
+  readonly nonce: bigint;
 }
 
 export interface HeartbeatOptions {
@@ -66,5 +68,5 @@ export const readHeartbeat = (
   store.download(heartbeatKey(store.clusterId), [0, heartbeatBytes], (bytes) => {
     const view = new DataView(bytes.buffer, bytes.byteOffset);
     if (view.getUint32(checkedBytes) !== crc32c(bytes, 0, checkedBytes)) return undefined;
-    return { intervalMs: view.getUint32(0), mark: view.getBigUint64(4) };
+    return { intervalMs: view.getUint32(0), nonce: view.getBigUint64(4) };
   });

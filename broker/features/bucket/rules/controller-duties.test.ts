@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { bucketLimits } from '../../../limits.ts';
+import { bucketAccess, type BucketAccessFacts } from './bucket-access.ts';
 import type { InvalidObject } from './invalid-parts.ts';
 import type { ListedInvalidation } from './invalidation.ts';
 import { pointId } from './point-key.ts';
@@ -34,7 +35,7 @@ const termOf = (number: number, step: ListedTerm['step']): ListedTerm => ({
   key: '',
   owner: '',
   number,
-  mark: '',
+  nonce: '',
   periodMs: 1,
   step,
 });
@@ -102,4 +103,15 @@ test('an object expires with its last period, and an invalidation outlasts its o
   assert.deepEqual(planReview(parts, notes, lateRequestMs).unneeded, []);
   assert.deepEqual(planReview([], notes, lateRequestMs - 1).unneeded, []);
   assert.deepEqual(planReview([], notes, lateRequestMs).unneeded, notes);
+});
+
+test('a node writes to the bucket only if it is no copy, and no other cluster claims the bucket', () => {
+  const accessWith = (facts: Partial<BucketAccessFacts>): string =>
+    bucketAccess({ ownsPoints: true, isRivalStored: false, rivalTerms: [], isProven: true, ...facts });
+  assert.equal(accessWith({}), 'write');
+  assert.equal(accessWith({ isProven: false }), 'read');
+  assert.equal(accessWith({ rivalTerms: [{ step: 'asks' } as ListedTerm] }), 'read');
+  assert.equal(accessWith({ rivalTerms: [{ step: 'holds' } as ListedTerm] }), 'none');
+  assert.equal(accessWith({ isRivalStored: true }), 'none');
+  assert.equal(accessWith({ ownsPoints: false }), 'none');
 });

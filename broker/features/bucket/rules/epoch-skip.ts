@@ -2,6 +2,8 @@
 // snapshot looks like a reboot, so that skips too. A controller that knows of its copy also notes what it inherits (`broker/features/bucket/rules/inheritance.ts`).
 //
 // The commit needs no bucket. It comes before a broker serves, so no client writes in a doubtful epoch or shortens a retention first.
+//
+// See `docs/internals/object-storage.md#a-copy-of-the-data-folders`.
 
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { PointNoteCommand } from './restore-notes.ts';

@@ -1,9 +1,12 @@
-// Decides from the restore points in a bucket if this cluster owns it. The newest point must be one that the metadata knows.
+// Decides from the restore points in a bucket if this cluster owns it. The newest point must be one that the
+// metadata knows.
 //
-// - The *owner* names the cluster that may change the bucket. A restored cluster keeps its cluster id, so each restore
-//   draws a new owner name, which begins the ids of its restore points.
-// - The metadata has two numbers of points: `number` is the last one that was written, and `begun` is the last one that
-//   was started. `begun` is committed before its point is written, so this cluster has written no later point.
+// - A restored cluster keeps its cluster id. So each restore draws a new owner name, which begins the ids of
+//   its restore points.
+// - The metadata has two numbers of points: `number` is the last one that was written, and `begun` is the
+//   last one that was started. `begun` is committed first, so this cluster has written no later point.
+//
+// See `docs/internals/object-storage.md#the-owner-of-a-bucket`.
 
 import type { BucketProblem } from '../../../../common/admin-api/bucket-status.ts';
 import type { RestoreState } from '../../../core/metadata/feature-records/restore-state.ts';

@@ -1,11 +1,14 @@
-// A *term* tells a cluster from a copy of its data folders, which has the same cluster id and the same owner:
+// A *term* is a numbered claim on the bucket, and has nothing to do with Raft. It tells a cluster from a copy
+// of its data folders, which has the same cluster id and the same owner name:
 //
-//   CLUSTER/points/term-OWNER-NUMBER-MARK-period-asks       a cluster that may be a copy asks if its original is alive
-//   CLUSTER/points/term-OWNER-NUMBER-MARK-period-holds      the cluster that may change the bucket
+//   CLUSTER/points/term-OWNER-NUMBER-NONCE-period-asks     a possible copy asks if its original is alive
+//   CLUSTER/points/term-OWNER-NUMBER-NONCE-period-holds    the cluster that may change the bucket
 //
-// MARK is random, and the controller commits `NUMBER-MARK` before it writes the key. So a later term that the metadata does not know
-// comes from a *rival*: a cluster whose metadata has the same past, but another present. The keys sort after those of the restore points,
-// so one listing has both. `broker/features/bucket/owner/term-keeper.ts` has the steps.
+// The controller commits `NUMBER-NONCE` before it writes the key. So a later term that the metadata does not
+// know comes from the other cluster, the *rival*. The keys sort after those of the restore points, so one
+// listing has both. `../owner/term-keeper.ts` has the steps.
+//
+// See `docs/internals/object-storage.md#a-copy-of-the-data-folders`.
 
 import type { Uuid } from '../../../../common/base/brand.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
@@ -17,7 +20,7 @@ export interface Term {
   readonly owner: string;
   readonly number: number;
   /** Eight hexadecimal digits. */
-  readonly mark: string;
+  readonly nonce: string;
   /** The period of its cluster (`periodOf`). */
   readonly periodMs: number;
   readonly step: 'asks' | 'holds';
@@ -39,8 +42,8 @@ export const periodOf = (heartbeatMs: number): number => Math.min(10_000, Math.m
 
 const keyForm = /^term-(owner-\d{6}-[0-9a-f]{8})-(\d{10})-([0-9a-f]{8})-(\d{1,5})-(asks|holds)$/;
 
-export const termId = ({ number, mark }: Pick<Term, 'number' | 'mark'>): string =>
-  `${String(number).padStart(10, '0')}-${mark}`;
+export const termId = ({ number, nonce }: Pick<Term, 'number' | 'nonce'>): string =>
+  `${String(number).padStart(10, '0')}-${nonce}`;
 
 export const termKey = (clusterId: string, term: Term): string =>
   `${pointsPrefix(clusterId)}term-${term.owner}-${termId(term)}-${term.periodMs}-${term.step}`;
@@ -54,7 +57,7 @@ export function parseTermKey(clusterId: string, key: string): ListedTerm | undef
     key,
     owner: fields[1]!,
     number: Number(fields[2]),
-    mark: fields[3]!,
+    nonce: fields[3]!,
     periodMs: Number(fields[4]),
     step,
   };

@@ -5,12 +5,12 @@ import { afterPoll, beginSilence, isForeignWriter } from './owner-silence.ts';
 
 /** Each letter is one poll, a second after the last: the same signs (.), changed ones (c), an outage (o), or a new owner (n). */
 function verdictAfter(polls: string): string {
-  let signs = { owner: 'first', marks: '', heartbeatMs: 0 };
+  let signs = { owner: 'first', fingerprint: '', heartbeatMs: 0 };
   // Without heartbeats, the silence must last for five intervals, which is 3 s.
   let silence = beginSilence('first', { writer: undefined, pointIntervalMs: 600 }, signs, 0);
   for (const [at, poll] of polls.split('').entries()) {
     if (poll === 'c' || poll === 'n')
-      signs = { ...signs, marks: String(at), owner: poll === 'n' ? 'second' : 'first' };
+      signs = { ...signs, fingerprint: String(at), owner: poll === 'n' ? 'second' : 'first' };
     const nowMs = (at + 1) * 1_000;
     silence = afterPoll(silence, { signs, askedAtMs: nowMs, answeredAtMs: nowMs, hadOutage: poll === 'o' });
   }

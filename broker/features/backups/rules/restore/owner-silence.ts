@@ -14,7 +14,7 @@ import type { PointWriter } from '../../../bucket/rules/point-writer.ts';
 export interface OwnerSigns {
   readonly owner: string | undefined;
   /** Changes with each heartbeat and each point. */
-  readonly marks: string;
+  readonly fingerprint: string;
   readonly heartbeatMs: number;
 }
 
@@ -77,7 +77,7 @@ export function beginSilence(
 export function afterPoll(before: OwnerSilence, poll: OwnerPoll): OwnerSilence {
   assert(before.verdict === 'watching', 'a verdict about the owner is final');
   const { signs } = poll;
-  const hasChanged = signs.marks !== before.signs.marks;
+  const hasChanged = signs.fingerprint !== before.signs.fingerprint;
   const changes = before.changes + Number(hasChanged);
   const endMs = hasChanged || poll.hadOutage ? poll.answeredAtMs + before.neededMs : before.endMs;
   const after = { ...before, signs, changes, endMs };
