@@ -1,4 +1,6 @@
 // Mirrors copy topics from other clusters, with the same offsets. Their work is loaded when the metadata has a mirror.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import type { TopicClaim } from '../registry/topic-place.ts';
 import type { MetricRegistry } from '../../../common/base/metrics.ts';

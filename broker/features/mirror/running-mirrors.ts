@@ -1,4 +1,6 @@
 // Composes the work of a broker for mirrors. Only a broker whose cluster has a mirror loads this file.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import type { MetricRegistry } from '../../../common/base/metrics.ts';
 import {

@@ -2,9 +2,9 @@
 
 import type { JoinGroupRequest } from '../../../common/protocol/generated/join-group.ts';
 import type { TopicVisibility } from '../../core/group/topic-catalog.ts';
+import type { JoinVerdict } from '../../core/group/join-verdict.ts';
 
-/** Resolves to the reason why the member must wait, or to undefined if it may join. */
-export type MemberWait = Promise<string | undefined>;
+export type MemberWait = Promise<JoinVerdict>;
 
 /** The subscription in a heartbeat. Null fields are unchanged. */
 export interface HeartbeatSubscription {

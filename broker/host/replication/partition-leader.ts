@@ -184,7 +184,7 @@ export class PartitionLeader implements RuledLeader {
 
   /** True while only a feature may append to the log, or remove records from it. */
   get isReserved(): boolean {
-    return this.rules.reservation(this) !== undefined;
+    return this.rules.writeRefusal(this) !== undefined;
   }
 
   /** Returns the end offset of a leader epoch of another cluster. Undefined for other epochs. */

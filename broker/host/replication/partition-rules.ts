@@ -43,8 +43,8 @@ export interface RuledTopic {
 
 /** The rules for producers and epochs. The first three run for each batch, so they must not allocate for an ordinary topic. */
 export interface LeaderRules {
-  /** Returns the message for producers while the partition is *reserved*: only a feature appends to its log, or removes records. */
-  reservation(leader: RuledLeader): string | undefined;
+  /** Returns the message for producers while only a feature may append to the log, or remove records. */
+  writeRefusal(leader: RuledLeader): string | undefined;
   /**
    * Appends the batches that the log needs before any other. It runs when a leader begins, and before each append, because the disk may
    * have rejected these batches.
@@ -64,8 +64,8 @@ export interface LeaderRules {
 
 /** The rules by which a replica gives up records, as a leader or as a follower. */
 interface ReplicaRules {
-  /** Tells what the log is left over from. Undefined if it fits the present partition. A leftover log restarts at `firstOffset`. */
-  leftoverOf(log: PartitionLog, topic: TopicImage): 'removed-partition' | 'deleted-topic' | undefined;
+  /** Undefined if the log belongs to the present partition. A stale log restarts at `firstOffset`. */
+  staleLogReason(log: PartitionLog, topic: TopicImage): 'removed-partition' | 'deleted-topic' | undefined;
   /** The offset at which the partition began. */
   firstOffset(topic: TopicImage, partition: number): number;
   /** The partition has deleted all records below this offset, which is at most `firstOffset`. No leader has an earlier log start. */
@@ -76,8 +76,11 @@ interface ReplicaRules {
   removedPartitionReason(log: PartitionLog, topic: TopicImage): RemovalReason;
   /** The reason for which a follower takes over the log start offset of its leader. */
   followedStartReason(topic: TopicImage, partition: number): RemovalReason;
-  /** Returns the work that cuts the log before the replica may take a role. Afterwards the question is repeated, so the work may fail. */
-  dueCut(replica: RuledReplica, topic: TopicImage): (() => Promise<void>) | undefined;
+  /**
+   * Returns the work that truncates the log before the replica may take a role. Afterwards the question is
+   * repeated, so the work may fail.
+   */
+  pendingTruncation(replica: RuledReplica, topic: TopicImage): (() => Promise<void>) | undefined;
   /** True while a cut is planned or due. Compaction and the local start wait, or the cut could empty the log. */
   awaitsCut(replica: RuledReplica, topic: TopicImage): boolean;
   /** The local start must not pass this offset, also if the disk fills. */
@@ -90,7 +93,7 @@ export interface PartitionRules extends LeaderRules, ReplicaRules {
 }
 
 export const plainRules: PartitionRules = {
-  reservation: () => undefined,
+  writeRefusal: () => undefined,
   prepareLog: () => undefined,
   producer: (leader, producerId) => leader.stored.log.producers.get(producerId),
   unprovenRetry: () => undefined,
@@ -98,13 +101,13 @@ export const plainRules: PartitionRules = {
   foreignEpochEnd: () => undefined,
   // An election leaves no offset in the metadata. A restore does, and it aborts these transactions or gives them their old markers.
   reopensTransactions: (_, loss) => loss.offset < 0,
-  leftoverOf: () => undefined,
+  staleLogReason: () => undefined,
   firstOffset: () => 0,
   deletedBelow: () => 0,
   formerLossEpoch: () => -1,
   removedPartitionReason: () => 'topic-deleted',
   followedStartReason: () => 'leader-start',
-  dueCut: () => undefined,
+  pendingTruncation: () => undefined,
   awaitsCut: () => false,
   localStartMax: () => Infinity,
   layoutTags: () => undefined,

@@ -98,7 +98,7 @@ export class ReplicaRoles {
     const { brokerId, store, peers } = this.#options;
     const { follower } = replica;
     const rules = this.#options.rules();
-    const cut = rules.dueCut(replica, topic.image);
+    const cut = rules.pendingTruncation(replica, topic.image);
     const hasRole = peers?.isRegistered() !== false && image.leader !== noLeader;
     const stale = hasRole ? this.#staleLogs.restartReason(replica, topic.image, rules) : undefined;
     const isComplete = image.isr.includes(brokerId) || image.eligibleLeaderReplicas.includes(brokerId);

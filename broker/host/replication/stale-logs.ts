@@ -23,9 +23,9 @@ export class StaleLogs {
    * must not be older than the registration of this process.
    */
   restartReason(replica: Replica, topic: TopicImage, rules: PartitionRules): RemovalReason | undefined {
-    const leftover = rules.leftoverOf(replica.stored.log, topic);
-    if (leftover === 'removed-partition') return removedLogReason(replica, topic, rules);
-    if (leftover === 'deleted-topic') return 'topic-deleted';
+    const stale = rules.staleLogReason(replica.stored.log, topic);
+    if (stale === 'removed-partition') return removedLogReason(replica, topic, rules);
+    if (stale === 'deleted-topic') return 'topic-deleted';
     const image = topic.partitions[replica.partition]!;
     if (!this.#mayLackTombstones(replica, image)) return undefined;
     return wholeLogReason(replica, lossEpochOf(image), 'other-replica');

@@ -23,7 +23,7 @@ export const isCopyFetch = ({ unknownTags }: TaggedMessage): boolean =>
   unknownTags?.some(({ tag }) => tag === copyTag) === true;
 
 /** Both numbers only rise, unless the cluster is restored. */
-export interface LayoutMark {
+export interface LayoutVersion {
   /** See `foldStampOf`. */
   readonly foldStamp: number;
   /** The start of the order barrier that withholds records now. 0 without one. */
@@ -36,7 +36,7 @@ const stageOf = { prepare: 1, fold: 2, drain: 2, gone: 3, undo: 3, done: 3 } as 
 export const foldStampOf = (fold: Pick<Fold, 'id' | 'phase'> | undefined): number =>
   fold === undefined ? 0 : 3 * fold.id + stageOf[fold.phase];
 
-export function layoutField({ foldStamp, barrierMs }: LayoutMark): UnknownTag {
+export function layoutField({ foldStamp, barrierMs }: LayoutVersion): UnknownTag {
   const writer = new Writer(16);
   writer.int64(foldStamp);
   writer.int64(barrierMs);
@@ -44,7 +44,7 @@ export function layoutField({ foldStamp, barrierMs }: LayoutMark): UnknownTag {
 }
 
 /** Undefined if the topic has never folded and has no barrier, or if the broker does not know the field. */
-export function layoutIn({ unknownTags }: TaggedMessage): LayoutMark | undefined {
+export function layoutIn({ unknownTags }: TaggedMessage): LayoutVersion | undefined {
   const bytes = unknownTags?.find(({ tag }) => tag === copyTag)?.bytes;
   if (bytes === undefined || bytes.length < 16) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -68,7 +68,7 @@ export const lastCopyBugs: readonly PlantedBug[] = [
   {
     name: 'a second cluster takes the bucket of an owner that is alive',
     file: 'broker/features/backups/restore/owner-watch.ts',
-    find: "{ kind: 'watched', marks: await this.#untilSilent(owner) }",
+    find: "{ kind: 'watched', fingerprint: await this.#untilSilent(owner) }",
     replace: "{ kind: 'confirmed' }",
     expects: /takes the bucket of a running one unasked/,
     words: ['tiered', 'start a second cluster'],

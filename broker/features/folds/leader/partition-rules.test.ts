@@ -17,7 +17,7 @@ test('a log is a leftover if it ends before the first offset or the first epoch 
     [11, { epoch: 5 }, undefined],
   ] as const) {
     const log = { partition: 0, logEndOffset, epochs: { latest: () => latest } };
-    assert.equal(rules.leftoverOf(log as never, topic as never), expected);
+    assert.equal(rules.staleLogReason(log as never, topic as never), expected);
   }
 });
 

@@ -73,13 +73,13 @@ export const withFoldRules = (
   // A target stores the batches of each closed partition in a lane of producer ids. A transaction needs a marker in each of its lanes.
   hasLanes: (leader) => leader.topicImage.fold !== undefined,
   // Recognizes the log of a removed partition, which has the same index as one that a growth has added since.
-  leftoverOf(log, topic) {
+  staleLogReason(log, topic) {
     const { logEndOffset, epochs, partition } = log;
     if (logEndOffset < startOffsetOf(topic, partition)) return 'removed-partition';
     // This broker has missed the removal, or a hidden partition has had an unclean election.
     if ((epochs.latest()?.epoch ?? Infinity) < firstLeaderEpochOf(topic, partition))
       return 'removed-partition';
-    return usual.leftoverOf(log, topic);
+    return usual.staleLogReason(log, topic);
   },
   firstOffset: startOffsetOf,
   deletedBelow: drainedEnd,

@@ -6,6 +6,8 @@
 // 1. `askEpochs` asks the source for the end of epoch 7, as a consumer asks. The answer is 900. Compaction cannot hide such a cut.
 // 2. A binary search compares the records below 900. Epochs alone would miss a topic that was created again.
 // 3. The records from 900 on are compared in order. They are equal if the source is a mirror that has copied them again.
+//
+// See `docs/internals/mirror-log.md#the-copy`.
 
 import { type FetchedBatch, openBatch, splitBatches } from '../../../../client/batch-decoder.ts';
 import { entryDifference, type LogEntry } from '../../../../client/compare/records/log-entry.ts';

@@ -4,6 +4,8 @@
 // fetch is out of range only beyond the leader's whole log. So the leader fetches one offset after its own end.
 //
 // For example, the copy ends at 120. The end is proven if a fetch at 121 is out of range, and the source's latest offset is 120.
+//
+// See `docs/internals/mirror-log.md#the-copy`.
 
 import { latestTimestamp } from '../../../../client/offsets.ts';
 import { assert } from '../../../../common/base/assert.ts';

@@ -4,7 +4,9 @@
 //   CopyRouter           One for each mirror that has something to copy here. It finds the leaders in the source cluster, and runs one
 //                        `SourceFetcher` for each of those brokers. The fetchers feed the `PartitionCopy` objects.
 //
-// The controller polls each broker for the progress of its partitions. That request is the *survey*.
+// The controller polls each broker for the progress of its partitions, with SurveyMirror.
+//
+// See `docs/internals/mirror-log.md#the-copy`.
 
 import type { ChunkPool } from '../../../../common/base/chunk.ts';
 import type {

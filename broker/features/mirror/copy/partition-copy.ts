@@ -334,8 +334,8 @@ export class PartitionCopy {
 
   /**
    * Call it when the source partition has the copied records that it has not deleted. Returns false if one of two doubts must be examined
-   * first: a restore may have moved its start, or its new leader may have lost *replacements*. These are records, not copied yet, for
-   * which compaction has removed older ones there.
+   * first: a restore may have moved its start, or its new leader may have lost the newest values of
+   * compacted keys before they were copied.
    */
   #tryFinishCheck(link: CopyLink): boolean {
     if (this.#mayHaveLostStart(link) || awaitsReplacements(this, link)) this.#examine(link);
@@ -402,7 +402,7 @@ export class PartitionCopy {
     };
     // Nothing that the source partition has is copied yet, so nothing can be compared.
     if (answer.fetchOffset >= this.writer.end && !this.#tryFinishCheck(link)) return;
-    if (await this.#handleBatches(link, bytes, answer, origin)) this.#emptyAnswers.endRun();
+    if (await this.#handleBatches(link, bytes, answer, origin)) this.#emptyAnswers.resetEmptyTime();
     else await this.#onNoRecords(link, answer, origin);
     if (isValid()) this.#onHandled(link, answer);
   }
@@ -479,7 +479,7 @@ export class PartitionCopy {
     const { caudalOrdering, cleanupPolicy } = this.topic.config;
     const problem = this.#emptyAnswers.onEmpty(answer, caudalOrdering === 'strict');
     if (problem !== undefined) this.problems.note(problem, answeredAt);
-    // Only compaction leaves an *empty end*: offsets without records up to the high watermark. The copy skips it after repeated evidence.
+    // Only compaction leaves a gap at the end of a log. The copy skips it after repeated evidence.
     if (!cleanupPolicy.includes('compact')) return;
     const step = this.#emptyAnswers.nextStep(answer, this.intake.lastBatch?.time ?? -1, this.#examinedAt);
     if (step.kind === 'wait') return;
@@ -489,6 +489,6 @@ export class PartitionCopy {
     }
     if (this.#position.isChecked) await this.intake.takeGap(highWatermark, origin);
     else this.#examine(link, { kind: 'empty-end' });
-    this.#emptyAnswers.endRun();
+    this.#emptyAnswers.resetEmptyTime();
   }
 }

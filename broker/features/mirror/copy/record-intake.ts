@@ -1,10 +1,12 @@
 // Takes the checked batches of a source partition into the local log, and fills the offsets between them with empty batches.
 //
-// - Offsets below the source's start are *lost*: its retention has overtaken the copy. `LostOffsets` decides when they may be skipped.
-// - Other offsets without records are a *hole* of compaction. `judgeHole` decides whether that is harmless.
+// For example, the copy ends at 100, the source begins at 150, and its first batch is at 170:
 //
-// For example, the copy ends at 100, the source begins at 150, and its first batch is at 170. The offsets 100 to 149 are lost, and 150 to
-// 169 are a hole. The *replacements* of a hole are the later records for which compaction has removed those in it.
+// - Retention has deleted 100 to 149 before they were copied. `LostOffsets` decides when they may be skipped.
+// - Compaction has removed 150 to 169, because later records replace them. `judgeHole` decides whether that
+//   is harmless.
+//
+// See `docs/internals/mirror-log.md#the-copy`.
 
 import type { ApiError } from '../../../../client/errors.ts';
 import { assert } from '../../../../common/base/assert.ts';

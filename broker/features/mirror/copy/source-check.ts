@@ -1,8 +1,10 @@
 // The checks of a source partition that need more than the answer to a fetch. Most of them ask whether the source still has the history of
 // its copy. They reject with CopyFailedError, KafkaClientError, DiskError and CorruptLogError.
 //
-// *Replacements* are records for which compaction has removed older ones of their keys. They are below `compactionEnd`, which may be beyond
-// the end of the copy. An *empty end* is a range without records up to the source's high watermark (`../rules/copy/empty-answers.ts`).
+// Compaction removes a record only if a later one replaces it. That later record is below `compactionEnd`,
+// which may be beyond the end of the copy.
+//
+// See `docs/internals/mirror-log.md#the-copy`.
 
 import { recordBytesLength } from '../../../../common/protocol/writer.ts';
 import { CopyFailedError } from '../rules/copy/copy-problems.ts';

@@ -32,7 +32,7 @@ import { WakeableWait } from './wakeable-wait.ts';
 import {
   copyFetchFields,
   foldStampOf,
-  type LayoutMark,
+  type LayoutVersion,
 } from '../../../../common/protocol/mirror/copy-fetch.ts';
 import type { LayoutWatch } from '../rules/copy/layout-watch.ts';
 import { describeFoldsApi } from '../../../../common/protocol/generated/describe-folds.ts';
@@ -82,10 +82,10 @@ const lacksRecords = ([{ fetchOffset }, answer]: readonly [SessionEntry, FetchRe
   recordBytesLength(answer.records) === 0;
 
 /** Asks the broker that has sent the answers, because another one may not know the fold yet. Rejects with a KafkaClientError. */
-async function askForMarks(
+async function askForLayouts(
   connection: Connection,
   watches: readonly LayoutWatch[],
-): Promise<ReadonlyMap<string, LayoutMark>> {
+): Promise<ReadonlyMap<string, LayoutVersion>> {
   const names = [...new Set(watches.map(({ topicName }) => topicName))];
   const folds = await lastFoldsAt(connection, names);
   return new Map(names.map((name) => [name, { foldStamp: foldStampOf(folds.get(name)), barrierMs: 0 }]));
@@ -214,8 +214,8 @@ export class SourceFetcher {
     const sessionFields = this.#session.next(wanted, connection.version(fetchApi) > fetchByNameVersionMax);
     const roomBytes = this.#pace.maxBytes(context.load);
     const maxBytes = Math.min(roomBytes, rate.responseBytesMax, this.#limits.bytesMax);
-    const isComplete = wanted.size >= this.#copies.size;
-    const waitMs = this.#pace.waitMs(isComplete, this.#slowReadMs(wanted), this.#now);
+    const hasAllPartitions = wanted.size >= this.#copies.size;
+    const waitMs = this.#pace.waitMs(hasAllPartitions, this.#slowReadMs(wanted), this.#now);
     const request = fetchRequest({
       ...sessionFields,
       maxWaitMs: waitMs,
@@ -242,7 +242,7 @@ export class SourceFetcher {
       },
     });
     this.#pendingSince = undefined;
-    if (isComplete) this.#pace.onComplete(this.#now);
+    if (hasAllPartitions) this.#pace.onAllFetched(this.#now);
     return { response, chunk, maxBytes, askedAt, wanted };
   }
 
@@ -267,12 +267,12 @@ export class SourceFetcher {
     }
     const mayHaveFolded = unexplained.length > 0 && connection.serves(describeFoldsApi);
     // The connection of the fetches has pooled memory, in which the bytes of a fold would not stay.
-    const marks = mayHaveFolded
-      ? await askForMarks(await clusters.asking.at(endpoint), unexplained)
+    const layouts = mayHaveFolded
+      ? await askForLayouts(await clusters.asking.at(endpoint), unexplained)
       : undefined;
     for (const [{ place, fetchOffset }, partition] of answers) {
       const copy = this.#copies.get(place);
-      if (copy?.layout.admits(partition, marks?.get(place.topic), answeredAt) !== true) continue;
+      if (copy?.layout.admits(partition, layouts?.get(place.topic), answeredAt) !== true) continue;
       const bytesBefore = copy.writer.appendedBytes;
       const endBefore = copy.writer.end;
       const work = copy.onAnswer({ fetchOffset, partition, chunk, hadRoom, askedAt, answeredAt });
@@ -308,7 +308,7 @@ export class SourceFetcher {
   async #pauseAfter({ wanted, response, askedAt }: FetchedRound, receivedBytes: number): Promise<void> {
     const finished = {
       partitions: wanted.size,
-      isComplete: wanted.size >= this.#copies.size,
+      hasAllPartitions: wanted.size >= this.#copies.size,
       receivedBytes,
       throttleTimeMs: response.throttleTimeMs,
       tookMs: this.#now - askedAt,

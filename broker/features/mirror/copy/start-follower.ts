@@ -1,8 +1,10 @@
 // Moves the start of a mirrored log to that of its source partition, as far as the records are committed.
 //
-// Each disk keeps the records that the move removes. For those in the bucket, a *note* is written there first, so that their objects are
-// kept too (`start-notes.ts`). While the bucket fails, the start passes only records that the leader's disk has, or that retention has
-// expired.
+// Each disk keeps the records that the move removes. Before the move, `start-notes.ts` makes the bucket keep
+// their objects too. While the bucket fails, the start passes only records that the leader's disk has, or
+// that retention has expired.
+//
+// See `docs/internals/mirror-log.md#the-copy`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';

@@ -10,6 +10,8 @@
 //   copiesAgain      The records below the cut cannot stay, so the whole log is copied again.
 //   retainedOffset   The first local record that the source has deleted, although retention would keep it; or -1.
 //   returnOffset     For a cut in the bucket: the start of the aborted transactions that span the cut, or else the cut. Otherwise -1.
+//
+// See `docs/internals/mirror-log.md#the-cut`.
 
 import type { Cluster } from '../../../../client/cluster.ts';
 import { latestTimestamp } from '../../../../client/offsets.ts';

@@ -1,9 +1,11 @@
 // Sends the forwarded writes of one mirror to the leaders in its source cluster, with acks=all. It never retries: the producer does.
 //
-// The writes of one producer to one partition form a *stream*. `broker/features/mirror/rules/forward/stream-order.ts` keeps its order.
+// `../rules/forward/stream-order.ts` keeps the order of the writes of one producer to one partition.
 //
 // A request has one batch for each partition, and Kafka handles the requests of a connection one by one. So the producers are spread over
 // several connections to each broker, and each request takes the next write of all streams on its connection.
+//
+// See `docs/internals/mirror.md#forwarded-writes`.
 
 import type { Cluster } from '../../../../client/cluster.ts';
 import type { Connection } from '../../../../client/connection.ts';

@@ -7,6 +7,8 @@
 //
 // Each write gets one answer, at the latest at its deadline. After the reset, its offset may belong to another record. So the writes of
 // a partition fail when its copy ends, and their retries are recognized by the log.
+//
+// See `docs/internals/mirror.md#forwarded-writes`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { MonotonicMs } from '../../../../common/base/brand.ts';

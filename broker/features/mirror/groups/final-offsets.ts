@@ -4,7 +4,10 @@
 // 2. A survey calls `copyMissing`, which lists the groups of the source cluster and copies their offsets in the background.
 // 3. Each answer names the `completePartitions` of `__consumer_offsets`. The controller promotes when all partitions are named.
 //
-// After an error, a later survey starts the next try. An offset that was lowered to the local end is final too, since no record is missing.
+// After an error, a later survey starts the next pass. An offset that was lowered to the local end is
+// final too, since no record is missing.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { sleep } from '../../../../common/port/timers.ts';
@@ -25,7 +28,7 @@ const retryMs = 100;
 const chunksInFlightMax = 10;
 
 export class FinalOffsets {
-  /** Why the last try was not complete. */
+  /** Why the last pass was not complete. */
   problem: MirrorProblem | undefined;
   readonly #dependencies: GroupCopyDependencies;
   readonly #source: GroupSource;
@@ -46,10 +49,10 @@ export class FinalOffsets {
     );
   }
 
-  /** Starts a try, unless one runs or nothing is missing. */
+  /** Starts a pass, unless one runs or nothing is missing. */
   copyMissing(): void {
     const incomplete = activeMachines(this.#dependencies).filter((one) => !this.#progress.isComplete(one));
-    if (incomplete.length > 0 && this.#progress.isIdle) void this.#try(incomplete);
+    if (incomplete.length > 0 && this.#progress.isIdle) void this.#runPass(incomplete);
   }
 
   /** The partitions of `__consumer_offsets` on this broker in which the final offsets of all groups are committed. */
@@ -59,17 +62,17 @@ export class FinalOffsets {
       .map(({ partition }) => partition.partition);
   }
 
-  async #try(machines: readonly GroupMachine[]): Promise<void> {
+  async #runPass(machines: readonly GroupMachine[]): Promise<void> {
     const topics = this.topics();
     if (topics.size === 0) return;
-    this.#progress.beginTry(machines);
+    this.#progress.beginPass(machines);
     try {
       this.problem = await this.#copy(machines, topics);
     } catch (error) {
       this.problem = sourceProblem(error);
     }
     if (this.problem !== undefined) await sleep(this.#dependencies.timers, retryMs);
-    this.#progress.endTry();
+    this.#progress.endPass();
   }
 
   /** Resolves to the first problem, if there is any. */

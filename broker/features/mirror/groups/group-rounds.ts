@@ -1,7 +1,10 @@
 // Copies the offsets of one mirror periodically, for the groups that this broker coordinates, and remembers the state of each group.
 //
-// A *round* lists the groups of the source cluster, chooses those whose turn it is, and copies their offsets chunk by chunk. The states are
-// for `caudal mirror describe`, warnings and metrics. `waiting-members.ts` asks the source cluster itself before a member joins.
+// Each time, it lists the groups of the source cluster, and copies the offsets of those that are due, chunk
+// by chunk. The states are for `caudal mirror describe`, warnings and metrics. `waiting-members.ts` asks the
+// source cluster itself before a member joins.
+//
+// See `docs/internals/mirror.md#groups`.
 
 import type { KafkaClientError } from '../../../../client/errors.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';

@@ -14,7 +14,7 @@ import {
   offsetsTopic,
   offsetsTopicName,
 } from '../../../host/coordinator/internal-topics.ts';
-import type { JoinVerdict } from '../rules/groups/group-start.ts';
+import { mayJoin } from '../rules/groups/group-start.ts';
 import type { MemberJudge } from './mirror-member-gate.ts';
 import type { MirrorWorker } from '../mirror-worker.ts';
 import { FinalOffsets } from './final-offsets.ts';
@@ -24,6 +24,7 @@ import { GroupSource } from './group-source.ts';
 import { OffsetStore, type OffsetStoreDependencies } from './offset-store.ts';
 import { WaitingMembers } from './waiting-members.ts';
 import type { MemberWait } from '../../../host/coordinator/member-gate.ts';
+import type { JoinVerdict } from '../../../core/group/join-verdict.ts';
 
 export type GroupWorkerDependencies = Omit<GroupCopyDependencies, 'store'> &
   OffsetStoreDependencies & { readonly internalTopics: Pick<InternalTopics, 'ensure'> };
@@ -62,7 +63,7 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
       const isConcerned = topics === undefined ? source.topics().size > 0 : names.length > 0;
       if (isConcerned && source.settings.selectsGroup(groupId)) waits.push(waiting.judge(groupId, names));
     }
-    return (await Promise.all(waits)).find((verdict) => verdict.kind === 'wait')?.reason;
+    return (await Promise.all(waits)).find((verdict) => verdict.kind === 'wait') ?? mayJoin;
   }
 
   waitReason(groupId: string): string | undefined {

@@ -29,7 +29,10 @@ function gateOf(phase: MirrorPhase, { isLoaded = true, topics = topicsOf(phase) 
 const joinOf = (metadata: Uint8Array, protocolType = 'consumer'): JoinGroupRequest =>
   joinGroupRequest({ groupId: 'g', protocolType, protocols: [{ name: 'range', metadata }] });
 const heartbeat = { groupId: 'g', memberId: 'm', memberEpoch: 0, subscribedTopicNames: ['t'] };
-const notReady = /has not yet asked the source cluster/;
+const notReady = {
+  kind: 'wait',
+  reason: 'The coordinator has not yet asked the source cluster of the mirror about this group.',
+};
 
 test('members wait while the code of mirrors is not loaded, also those with an unknown subscription', async () => {
   const gate = gateOf('copying');
@@ -40,26 +43,25 @@ test('members wait while the code of mirrors is not loaded, also those with an u
     gate.onHeartbeat(heartbeat),
     gate.onHeartbeat({ ...heartbeat, subscribedTopicNames: null, subscribedTopicRegex: '.*' }),
   ];
-  for (const wait of waits) assert.match((await wait) ?? 'admitted', notReady);
+  for (const wait of waits) assert.deepEqual(await wait, notReady);
 });
 
 test('a member waits while its group is loading', async () => {
   const gate = gateOf('copying', { isLoaded: false });
-  gate.judge = { judge: () => Promise.resolve(undefined), waitReason: () => undefined };
+  gate.judge = { judge: () => Promise.resolve({ kind: 'join' }), waitReason: () => undefined };
   const plain = { ...heartbeat, subscribedTopicNames: null, memberEpoch: 3 };
-  for (const request of [heartbeat, plain])
-    assert.match((await gate.onHeartbeat(request)) ?? 'admitted', notReady);
+  for (const request of [heartbeat, plain]) assert.deepEqual(await gate.onHeartbeat(request), notReady);
 });
 
 test('a member must try again if the mirror has created another of its topics during its wait', async () => {
   const topics = topicsOf('copying');
   const gate = gateOf('copying', { topics });
-  gate.judge = { judge: () => Promise.resolve(undefined), waitReason: () => undefined };
+  gate.judge = { judge: () => Promise.resolve({ kind: 'join' }), waitReason: () => undefined };
   const request = { ...heartbeat, subscribedTopicNames: ['t', 'next'] };
   const wait = gate.onHeartbeat(request);
   topics.set('next', { ...topics.get('t'), id: 'next', name: 'next' });
-  assert.match((await wait) ?? 'admitted', notReady);
-  assert.equal(await gate.onHeartbeat(request), undefined);
+  assert.deepEqual(await wait, notReady);
+  assert.deepEqual(await gate.onHeartbeat(request), { kind: 'join' });
 });
 
 test('readers of local topics, expired members and leaving members do not wait', () => {

@@ -1,10 +1,16 @@
-// Holds back the members of a group that may still have members in the source cluster of a mirror. They get
-// COORDINATOR_LOAD_IN_PROGRESS, which all clients retry.
+// Holds back the members of a group that may still have members in the source cluster of a mirror.
 //
-// This file finds the joins that a mirror must judge, from the metadata and the group alone. So members wait also while the code of
-// mirrors is not loaded. `broker/features/mirror/groups/waiting-members.ts` decides when they start.
+// For example, a group has the copied offset 80 here, while a member at the source reads on to 100. A member
+// that started here now would process 80 to 99 again. So it gets COORDINATOR_LOAD_IN_PROGRESS, and retries
+// until the other member has left and offset 100 is copied.
 //
-// A classic member joins again when its topic appears. Other members get a new topic in any heartbeat, so their heartbeats are judged too.
+// This file only finds the requests that need such a check, and `waiting-members.ts` makes it. The metadata
+// and the group are enough for that, so members wait also while the code of mirrors is not loaded.
+//
+// A classic member joins again when its topic appears. Other members get a new topic in any heartbeat, so
+// their heartbeats are checked too.
+//
+// See `docs/internals/mirror.md#groups`.
 
 import type { JoinGroupRequest } from '../../../../common/protocol/generated/join-group.ts';
 import {
@@ -19,6 +25,7 @@ import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host
 import { MetadataCatalog } from '../../../host/coordinator/metadata-catalog.ts';
 import type { MemberWait, HeartbeatSubscription, MemberGate } from '../../../host/coordinator/member-gate.ts';
 import { startedTopics } from '../rules/groups/started-topics.ts';
+import type { JoinVerdict } from '../../../core/group/join-verdict.ts';
 
 export interface MemberJudge {
   /** `topics` are mirrored, and the group has not begun to read them here. Undefined for members without a subscription, as in Connect. */
@@ -33,12 +40,15 @@ interface StoredSubscription {
 }
 
 /** The versions of the topics and of the access rules with which a member had no reason to wait. */
-interface Clearance {
+interface CheckedVersions {
   readonly topics: unknown;
   readonly visibility: unknown;
 }
 
-const notReady = 'The coordinator has not yet asked the source cluster of the mirror about this group.';
+const notReady: JoinVerdict = {
+  kind: 'wait',
+  reason: 'The coordinator has not yet asked the source cluster of the mirror about this group.',
+};
 
 export class MirrorMemberGate implements MemberGate {
   /** Undefined until the code of mirrors is loaded. */
@@ -47,7 +57,7 @@ export class MirrorMemberGate implements MemberGate {
   readonly #image: () => MetadataImage;
   readonly #catalog: MetadataCatalog;
   /** Most heartbeats need only a lookup here. */
-  readonly #clearances = new WeakMap<StoredSubscription, Clearance>();
+  readonly #checkedVersions = new WeakMap<StoredSubscription, CheckedVersions>();
 
   constructor(groups: Pick<CoordinatorHost, 'machineOf' | 'isCoordinatorOf'>, image: () => MetadataImage) {
     this.#groups = groups;
@@ -79,12 +89,12 @@ export class MirrorMemberGate implements MemberGate {
     const isUnchanged =
       request.subscribedTopicNames === null && (request.subscribedTopicRegex ?? null) === null;
     const { version } = this.#catalog;
-    const last = isUnchanged ? this.#clearances.get(stored) : undefined;
+    const last = isUnchanged ? this.#checkedVersions.get(stored) : undefined;
     if (last !== undefined && last.topics === version && last.visibility === visible.version)
       return undefined;
     const wait = this.#check(groupId, () => this.#namesIn(request, stored, visible));
     if (wait === undefined && isUnchanged)
-      this.#clearances.set(stored, { topics: version, visibility: visible.version });
+      this.#checkedVersions.set(stored, { topics: version, visibility: visible.version });
     return wait;
   }
 
@@ -110,16 +120,18 @@ export class MirrorMemberGate implements MemberGate {
 
   /** `subscribed` is called again after the wait, because the mirror may have created further topics meanwhile. */
   #check(groupId: string, subscribed: () => readonly string[]): MemberWait | undefined {
-    const topics = this.#unstarted(groupId, subscribed());
+    const topics = this.#unreadMirroredTopics(groupId, subscribed());
     if (topics.length === 0) return undefined;
     const judged = new Set(topics.map(({ topicId }) => topicId));
     const hasFurtherTopics = (): boolean =>
-      this.#unstarted(groupId, subscribed()).some(({ topicId }) => !judged.has(topicId));
-    return this.#ask(groupId, topics).then((reason) => reason ?? (hasFurtherTopics() ? notReady : undefined));
+      this.#unreadMirroredTopics(groupId, subscribed()).some(({ topicId }) => !judged.has(topicId));
+    return this.#ask(groupId, topics).then((verdict) =>
+      verdict.kind === 'join' && hasFurtherTopics() ? notReady : verdict,
+    );
   }
 
   /** Returns the mirrored topics among `names` that the group has not begun to read here. */
-  #unstarted(groupId: string, names: readonly string[]): CatalogTopic[] {
+  #unreadMirroredTopics(groupId: string, names: readonly string[]): CatalogTopic[] {
     const mirrored = [...new Set(names)]
       .flatMap((name) => this.#catalog.visibleByName(name) ?? [])
       .filter(followsSource);

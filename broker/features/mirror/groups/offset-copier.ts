@@ -4,6 +4,8 @@
 // 2. Find the local ends of their partitions, which limit the offsets.
 // 3. Ask the source cluster whether it still has the copied records below these offsets. This comes last, to notice a loss in between.
 // 4. Store the offsets that `broker/features/mirror/rules/groups/offset-plan.ts` accepts.
+//
+// See `docs/internals/mirror.md#groups`.
 
 import type { KafkaClientError } from '../../../../client/errors.ts';
 import { assert } from '../../../../common/base/assert.ts';

@@ -3,6 +3,8 @@
 // Several *passes* run at once: the periodic one, one for each waiting group, and that of a promotion. A pass reads the source cluster and
 // the local ends, and then writes. Its facts are outdated if another pass or another coordinator has written for the group meanwhile. It
 // writes nothing then, because it could replace the final offsets of a group with older ones.
+//
+// See `docs/internals/mirror.md#groups`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { wallMs } from '../../../../common/base/brand.ts';

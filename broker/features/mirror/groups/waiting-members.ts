@@ -3,6 +3,8 @@
 //
 // A group has one check at a time. A join that arrives during a check is queued for the next one, because the running check may have read
 // the source cluster before this member's last commit there. A member that is told to wait sends its join again.
+//
+// See `docs/internals/mirror.md#groups`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { sleep } from '../../../../common/port/timers.ts';
@@ -14,7 +16,6 @@ import {
   type GroupStart,
   haveLeftMirror,
   isHeldBack,
-  type JoinVerdict,
   mayJoin,
   needsNoCheck,
   sourceMembersOf,
@@ -26,6 +27,7 @@ import { mayHaveCopiedOffsets } from './copied-groups.ts';
 import type { GroupCopyDependencies } from './group-copy-dependencies.ts';
 import type { GroupSource } from './group-source.ts';
 import { checkStart } from './start-check.ts';
+import type { JoinVerdict } from '../../../core/group/join-verdict.ts';
 
 interface HeldJoin {
   /** Empty for a member without a subscription. */

@@ -3,6 +3,8 @@
 // already, and its records from the offset on were copied afterwards.
 //
 // For example, a cut has offset 100 and epoch 8. A log that ends at 120 in epoch 7 is cut to 100. One that ends at 120 in epoch 8 stays.
+//
+// See `docs/internals/mirror-log.md#the-cut`.
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import { isMirrored } from '../../../core/metadata/feature-records/topic-mirror.ts';
@@ -21,7 +23,7 @@ const retryMs = 1_000;
  * Returns the offset from which the replica must remove its records. Undefined if it keeps them all. `cutInEpoch` is the leader epoch in
  * which this process has last cut the log, or -1. With Infinity, a log without epochs has no due cut.
  */
-function dueCut(
+function pendingTruncationOffset(
   { stored: { log } }: RuledReplica,
   topic: TopicImage,
   cutInEpoch: number,
@@ -43,7 +45,9 @@ export function awaitsCut(replica: RuledReplica, topic: TopicImage): boolean {
   const { mirror } = topic;
   if (mirror === undefined) return false;
   const hasFailed = isMirrored(topic) && (mirror.partitions[replica.partition]?.failure ?? '') !== '';
-  return mirror.phase === 'cutting' || hasFailed || dueCut(replica, topic, Infinity) !== undefined;
+  return (
+    mirror.phase === 'cutting' || hasFailed || pendingTruncationOffset(replica, topic, Infinity) !== undefined
+  );
 }
 
 /** True if compaction may have dropped the older value of a key whose newer record is at or after `offset`. */
@@ -86,13 +90,15 @@ export class LogCuts {
   localStartMax(replica: RuledReplica, topic: TopicImage): number {
     if (!awaitsCut(replica, topic)) return Infinity;
     return (
-      dueCut(replica, topic, Infinity) ?? (replica.leader && this.#planned.get(replica.leader)) ?? Infinity
+      pendingTruncationOffset(replica, topic, Infinity) ??
+      (replica.leader && this.#planned.get(replica.leader)) ??
+      Infinity
     );
   }
 
   /** Returns the work that applies the next cut. Undefined if none is due. */
   dueWork(replica: RuledReplica, topic: TopicImage): (() => Promise<void>) | undefined {
-    const offset = dueCut(replica, topic, this.#cutInEpoch.get(replica) ?? -1);
+    const offset = pendingTruncationOffset(replica, topic, this.#cutInEpoch.get(replica) ?? -1);
     if (offset === undefined) return undefined;
     return () => this.#cut(replica, offset, topic.partitions[replica.partition]!.leaderEpoch);
   }

@@ -1,5 +1,7 @@
 // Ends the copy of a mirrored partition on its leader: aborts the open transactions of the source cluster, and appends the reset marker
 // (`core/partition/reset-marker.ts`). A log gets one such marker for each promotion or failover, however often its leaders are asked.
+//
+// See `docs/internals/mirror-log.md#the-reset-marker`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';

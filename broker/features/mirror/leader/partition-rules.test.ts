@@ -24,7 +24,7 @@ test('a mirror decides on writes, producers and the log start until the partitio
     const topicImage = { mirror: phase && { phase, partitions: [{ resetOffset }] } } as never;
     const leader = { partition: 0, stored, topicImage } as never;
     assert.deepEqual(
-      [rules.reservation(leader), rules.producer(leader, 7), rules.followedStartReason(topicImage, 0)],
+      [rules.writeRefusal(leader), rules.producer(leader, 7), rules.followedStartReason(topicImage, 0)],
       expected,
     );
   }
@@ -32,9 +32,9 @@ test('a mirror decides on writes, producers and the log start until the partitio
 
 test('a log from before the mirror belongs to a deleted topic, unless its partition was removed', () => {
   const topic = { mirror: { beganEmpty: true, partitions: [{ firstLeaderEpoch: 5 }] } } as never;
-  const leftoverIn = (epoch: number, usual: Partial<PartitionRules> = {}) =>
-    wrapping(usual).leftoverOf({ partition: 0, epochs: { latest: () => ({ epoch }) } } as never, topic);
-  assert.equal(leftoverIn(5), undefined);
-  assert.equal(leftoverIn(4), 'deleted-topic');
-  assert.equal(leftoverIn(4, { leftoverOf: () => 'removed-partition' }), 'removed-partition');
+  const reasonIn = (epoch: number, usual: Partial<PartitionRules> = {}) =>
+    wrapping(usual).staleLogReason({ partition: 0, epochs: { latest: () => ({ epoch }) } } as never, topic);
+  assert.equal(reasonIn(5), undefined);
+  assert.equal(reasonIn(4), 'deleted-topic');
+  assert.equal(reasonIn(4, { staleLogReason: () => 'removed-partition' }), 'removed-partition');
 });

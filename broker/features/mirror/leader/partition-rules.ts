@@ -1,8 +1,15 @@
-// The rules of replication that differ for a mirrored topic. They hold before the other code of mirrors is loaded, and some hold after the
-// deletion of the mirror.
+// The rules of replication that differ for a mirrored topic. `broker/host/replication/partition-rules.ts`
+// defines each rule. They hold before the other code of mirrors is loaded, and some hold after the deletion
+// of the mirror.
 //
-// A mirrored topic may have folded too. These rules wrap those of folds: until the copy of a partition ends, the mirror decides alone on
-// its producers. `usual` are the wrapped rules. `broker/host/replication/partition-rules.ts` defines each rule.
+// For example, a mirror copies the offsets 0 to 119, and no client may append (`writeRefusal`). A promotion
+// appends the reset marker at 120, and clients write from 121 on. A consumer that comes from the source
+// learns that its leader epoch ends at 120 (`foreignEpochEnd`).
+//
+// A mirrored topic may have folded too, so these rules wrap those of folds, which are `usual`. Until the copy
+// of a partition ends, the mirror decides alone on its producers.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import {
   isMirrored,
@@ -39,7 +46,7 @@ export function withMirrorRules(
   const layouts = new LayoutTags();
   return {
     ...usual,
-    reservation: (leader) => (belongsToMirror(leader) ? 'only its mirror writes to this topic' : undefined),
+    writeRefusal: (leader) => (belongsToMirror(leader) ? 'only its mirror writes to this topic' : undefined),
     // Appends the reset marker again if an unclean election or a restore has removed it.
     prepareLog: (leader) => renewLostReset(replicas, leader),
     producer(leader, producerId) {
@@ -64,8 +71,8 @@ export function withMirrorRules(
     },
     reopensTransactions: ({ topicImage, partition }, loss) =>
       reopensTransactions(loss, topicImage.mirror, partition),
-    leftoverOf: (log, topic) =>
-      usual.leftoverOf(log, topic) ?? (isOlderThanMirror(log, topic) ? 'deleted-topic' : undefined),
+    staleLogReason: (log, topic) =>
+      usual.staleLogReason(log, topic) ?? (isOlderThanMirror(log, topic) ? 'deleted-topic' : undefined),
     // A fold at the source may have ended the retention of a closed partition early. With the reason `source-start`, its records
     // become kept records, unless the retention of this cluster would delete them too.
     removedPartitionReason: (log, topic) =>
@@ -75,9 +82,9 @@ export function withMirrorRules(
     // A mirrored partition has no retention of its own, and takes no DeleteRecords. So its start follows the source.
     followedStartReason: (topic, partition) =>
       isWritable(topic, partition) ? usual.followedStartReason(topic, partition) : 'source-start',
-    // A failback or a recovery truncates the log (a *cut*). A replica applies the cut before it leads or follows again. Until then,
-    // the next two rules hold back compaction and the local start.
-    dueCut: (replica, topic) => cuts.dueWork(replica, topic),
+    // After a failback or a recovery, a replica truncates its log before it leads or follows again. Until
+    // then, the next two rules hold back compaction and the local start.
+    pendingTruncation: (replica, topic) => cuts.dueWork(replica, topic),
     awaitsCut,
     localStartMax: (replica, topic) => cuts.localStartMax(replica, topic),
     // Here this cluster is the source: tagged fields of Fetch tell a mirror the fold and the order barrier of the topic.

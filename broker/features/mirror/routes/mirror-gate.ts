@@ -5,6 +5,8 @@
 // - Any other write gets POLICY_VIOLATION. No client retries that error.
 //
 // The gate decides from the metadata, so it holds before the code of mirrors is loaded.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import { mirrorVersion } from '../../../core/metadata/features.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';

@@ -117,8 +117,8 @@ export class AppendPath {
     if (refusal !== undefined) return refusal;
     if (!partition.isWritable) return { fault: 'storage', message: 'the disk of this partition is offline' };
     // A gate has answered most such batches. But the topic may have changed since, and a redirected batch passes no gate.
-    const reservation = partition.rules.reservation(partition);
-    if (reservation !== undefined) return { fault: 'reserved', message: reservation };
+    const writeRefusal = partition.rules.writeRefusal(partition);
+    if (writeRefusal !== undefined) return { fault: 'reserved', message: writeRefusal };
     // This may change the state of producers, so it comes before their check.
     partition.rules.prepareLog(partition);
     const producerId = batchProducerId(records, 0);

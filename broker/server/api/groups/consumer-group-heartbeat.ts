@@ -34,11 +34,11 @@ export function consumerGroupHeartbeatRoute({ groups, gate, image }: GroupDepend
       };
       // The gate remembers its answer for one member, whose rights also change when it logs in again with other groups.
       const wait = gate.onHeartbeat(request, visible && { ...visible, version: access.version });
-      const errorMessage = wait && (await wait);
-      if (errorMessage !== undefined)
+      const verdict = wait && (await wait);
+      if (verdict?.kind === 'wait')
         return consumerGroupHeartbeatResponse({
           errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS,
-          errorMessage,
+          errorMessage: verdict.reason,
         });
       const answer = await groups.ask(request.groupId, 'consumerHeartbeat', {
         apiVersion,

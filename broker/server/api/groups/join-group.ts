@@ -34,7 +34,7 @@ export function joinGroupRoute(
       // The receive buffer is used again while the request waits for a coordinator that loads.
       for (const one of request.protocols) one.metadata = one.metadata.slice();
       const wait = gate.onJoin(request);
-      if (wait !== undefined && (await wait) !== undefined)
+      if (wait !== undefined && (await wait).kind === 'wait')
         return failure(request, errorCode.COORDINATOR_LOAD_IN_PROGRESS);
       const answer = await groups.askAndWait(
         request.groupId,

@@ -5,6 +5,8 @@
 // - The groups have got their final offsets after that.
 // - The mirror has looked for new partitions at the source cluster since the writes are held.
 // - No topic has a blocker.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import { assert } from '../../../../../common/base/assert.ts';
 import type { TopicId } from '../../../../../common/base/brand.ts';
@@ -107,6 +109,10 @@ export function nextMirrorStep(input: StepInput): MirrorStep | undefined {
 const endsPromotion = ({ cause }: Remark): boolean =>
   isMirrorFailure(cause) || cause === 'open-transaction' || cause === 'source-still-written';
 
+type PromotionReadiness = { readonly kind: 'ready' } | { readonly kind: 'pending'; readonly reason: string };
+
+const pending = (reason: string): PromotionReadiness => ({ kind: 'pending', reason });
+
 function promotionEnd(input: StepInput): PromotionEnd | undefined {
   const held = holdingTopics(input.topics);
   if (held.length === 0) return undefined;
@@ -115,8 +121,8 @@ function promotionEnd(input: StepInput): PromotionEnd | undefined {
   const blockers = remarks.allBlockers(held);
   const final = blockers.filter(endsPromotion);
   if (final.length > 0) return { kind: 'abandon', attempt, problem: summaryOf(final) };
-  const pending = blockers.length > 0 ? summaryOf(blockers) : pendingWork(input, held, attempt);
-  if (pending === undefined) {
+  const readiness = blockers.length > 0 ? pending(summaryOf(blockers)) : readinessOf(input, held, attempt);
+  if (readiness.kind === 'ready') {
     assert(
       areAtFinalEnd(held, input.reports),
       'a promotion is committed only with all records of the source',
@@ -126,21 +132,22 @@ function promotionEnd(input: StepInput): PromotionEnd | undefined {
   }
   if (input.heldMs < holdingMsMax) return undefined;
   const causes = blockers.length > 0 ? '' : summaryOf(remarks.problems([]));
-  const problem = `The promotion did not end within ${holdingMsMax / 1000} s. ${pending} ${causes}`.trim();
+  const problem =
+    `The promotion did not end within ${holdingMsMax / 1000} s. ${readiness.reason} ${causes}`.trim();
   return { kind: 'abandon', attempt, problem };
 }
 
-/** Returns what the promotion still waits for. */
-function pendingWork(
+function readinessOf(
   { image, reports }: StepInput,
   held: readonly TopicOfMirror[],
   attempt: number,
-): string | undefined {
+): PromotionReadiness {
   const behind = held.find((topic) => !areAtFinalEnd([topic], reports));
-  if (behind !== undefined) return `${behind.name} was not copied to the end of the source cluster.`;
-  if (reports.syncedOffset < attempt) return 'The source cluster was not checked for new partitions.';
+  if (behind !== undefined) return pending(`${behind.name} was not copied to the end of the source cluster.`);
+  if (reports.syncedOffset < attempt)
+    return pending('The source cluster was not checked for new partitions.');
   const done = reports.finalOffsetsPartitions(attempt);
   const offsetsTopic = image.topics.visibleByName.get(offsetsTopicName);
   const haveFinalOffsets = offsetsTopic?.partitions.every((_, index) => done.has(index)) === true;
-  return haveFinalOffsets ? undefined : 'The groups have not got their final offsets.';
+  return haveFinalOffsets ? { kind: 'ready' } : pending('The groups have not got their final offsets.');
 }

@@ -1,4 +1,6 @@
 // The types and records that the decisions for mirrors share.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import { assert } from '../../../../../common/base/assert.ts';
 import type { WallMs } from '../../../../../common/base/brand.ts';

@@ -1,5 +1,7 @@
 // The actions of AlterMirror that change the phase of topics: pause, resume, promote and stop. Each is one decision for all its topics, so
 // it happens for all of them or for none. `mirror-step.ts` has the changes that follow without a person.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import type { MirrorPhase } from '../../../../../common/protocol/mirror/topic-mirror.ts';
 import type { MetadataRecord } from '../../../../core/metadata/metadata-record.ts';

@@ -2,6 +2,8 @@
 //
 // The metadata may have changed since the survey, so each part of a step is checked again. A step of a former controller, or one that is
 // proposed twice, therefore does no harm.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import { assert } from '../../../../../common/base/assert.ts';
 import type { Decision } from '../../../../../common/base/machine.ts';

@@ -1,4 +1,6 @@
 // Reads from the metadata what the leader of a mirrored partition must do, and how fast a broker may copy.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import { assert } from '../../../../../common/base/assert.ts';
 import { isDeleted } from '../../../../core/metadata/deleted-topics.ts';

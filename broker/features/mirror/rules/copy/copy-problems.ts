@@ -1,8 +1,8 @@
 // The problem or failure of one mirrored partition on its leader. All times are those of the monotonic clock.
 //
-// A failure ends the copy until a person recovers it, so one answer must not cause it. A deposed leader of the source cluster may have a
-// shorter log, its metadata may be old, and a network may damage bytes. Such a failure is *suspected* first. It becomes final when new
-// attempts have found it for `confirmationMs`.
+// A failure ends the copy until a person recovers it, so one answer must not cause it. A deposed leader of
+// the source cluster may have a shorter log, its metadata may be old, and a network may damage bytes. So a
+// suspected failure becomes final only when retries have found it for `confirmationMs`.
 
 import type { MirrorFailure, MirrorProblem } from '../../../../../common/protocol/mirror/mirror-problem.ts';
 

@@ -1,7 +1,7 @@
 // What one leader knows about its source partition: the end, the lag in time, and how long the partition has had only forwarded writes.
 // The leader claims only what it has seen in its own epoch. All times are those of the monotonic clock.
 //
-// A record is *direct* if a client has written it to the source cluster itself. A promotion waits for a *quiet* time without such records.
+// A promotion waits until no client has written directly to the source cluster for some time (`quietMs`).
 
 import { SourceEnds } from './source-ends.ts';
 

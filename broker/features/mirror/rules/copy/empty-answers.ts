@@ -60,31 +60,34 @@ export class EmptyEnd {
   }
 }
 
-/** A *run* is a sequence of empty answers that all had room for records. */
+/** Tracks consecutive empty answers that all had room for records. */
 export class EmptyAnswers {
-  #runBeganAt: number | undefined;
+  #emptySince: number | undefined;
   #emptyEnd: EmptyEnd | undefined;
 
-  /** True from an empty answer until `endRun`. */
+  /** True from an empty answer until `resetEmptyTime`. */
   get wasLastEmpty(): boolean {
-    return this.#runBeganAt !== undefined;
+    return this.#emptySince !== undefined;
   }
 
-  #runMs(now: number): number {
-    return now - (this.#runBeganAt ?? now);
+  #emptyMs(now: number): number {
+    return now - (this.#emptySince ?? now);
   }
 
-  endRun(): void {
-    this.#runBeganAt = undefined;
+  resetEmptyTime(): void {
+    this.#emptySince = undefined;
   }
 
-  /** Returns a problem if the run is long enough for a report. `hasStrictOrder` (`caudal.ordering=strict`) only selects its hint. */
+  /**
+   * Returns a problem if the answers have been empty long enough for a report. `hasStrictOrder`
+   * (`caudal.ordering=strict`) only selects its hint.
+   */
   onEmpty(
     { fetchOffset, partition, answeredAt, hadRoom }: EmptyAnswer,
     hasStrictOrder: boolean,
   ): MirrorProblem | undefined {
-    this.#runBeganAt = hadRoom ? (this.#runBeganAt ?? answeredAt) : undefined;
-    if (this.#runMs(answeredAt) < reportMs) return undefined;
+    this.#emptySince = hadRoom ? (this.#emptySince ?? answeredAt) : undefined;
+    if (this.#emptyMs(answeredAt) < reportMs) return undefined;
     const hint = hasStrictOrder
       ? ' A source of release 0.2.0 withholds them while the topic has an order barrier.'
       : ' If the topic is tiered there, check the reads from its bucket.';
@@ -98,7 +101,7 @@ export class EmptyAnswers {
     copiedTime: number,
     examinedAt: number,
   ): EmptyEndStep {
-    if (this.#runMs(answeredAt) < examineMs) return { kind: 'wait' };
+    if (this.#emptyMs(answeredAt) < examineMs) return { kind: 'wait' };
     if (this.#emptyEnd?.from !== fetchOffset || this.#emptyEnd.end !== partition.highWatermark)
       this.#emptyEnd = new EmptyEnd(fetchOffset, partition.highWatermark, copiedTime);
     if (this.#emptyEnd.isProven) return { kind: 'skip' };

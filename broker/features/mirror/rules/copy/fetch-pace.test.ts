@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { FetchPace } from './fetch-pace.ts';
 
 const mib = 1 << 20;
-const usual = { partitions: 1, isComplete: true, receivedBytes: 100, throttleTimeMs: 0, tookMs: 10 };
+const usual = { partitions: 1, hasAllPartitions: true, receivedBytes: 100, throttleTimeMs: 0, tookMs: 10 };
 
 for (const [title, change, maxBytes, pauseMs] of [
   ['a full and fast response doubles the size', { receivedBytes: mib }, 2 * mib, 0],
@@ -24,6 +24,6 @@ for (const [title, change, maxBytes, pauseMs] of [
 
 test('a fetch that leaves partitions out waits for a slow bucket only after a second', () => {
   const pace = new FetchPace();
-  pace.onComplete(0);
+  pace.onAllFetched(0);
   assert.deepEqual([pace.waitMs(false, 4_000, 999), pace.waitMs(false, 4_000, 1_000)], [0, 4_000]);
 });

@@ -1,6 +1,6 @@
 // Chooses the size and the wait of the fetches to one source broker, and the pause between them. All times are those of the monotonic clock.
 //
-// A fetch is *complete* if it names all partitions of the fetcher. A partition is *left out* while it waits for its disk or for a check.
+// A fetch leaves out the partitions that wait for their disk or for a check.
 
 /** With its headers, a response fits into a chunk of 8 MiB. */
 const responseBytesMax = (8 << 20) - (256 << 10);
@@ -19,7 +19,7 @@ const intervalMsPerPartition = 0.005;
 
 interface FinishedFetch {
   readonly partitions: number;
-  readonly isComplete: boolean;
+  readonly hasAllPartitions: boolean;
   readonly receivedBytes: number;
   readonly throttleTimeMs: number;
   /** From the request until its records were appended. */
@@ -28,8 +28,8 @@ interface FinishedFetch {
 
 export class FetchPace {
   #responseBytes = 1 << 20;
-  /** The end of the last complete fetch. */
-  #completeAt = -Infinity;
+  /** The end of the last fetch of all partitions. */
+  #allFetchedAt = -Infinity;
   /** The number of responses in a row that came early and without records. */
   #earlyResponses = 0;
 
@@ -40,18 +40,18 @@ export class FetchPace {
   }
 
   /** `slowReadMs` is the time that the source broker needs for records that it has, as from its bucket. It is usually 0. */
-  waitMs(isComplete: boolean, slowReadMs: number, now: number): number {
-    if (isComplete) return Math.max(maxWaitMs, slowReadMs);
-    return now - this.#completeAt < leftOutMs ? 0 : slowReadMs;
+  waitMs(hasAllPartitions: boolean, slowReadMs: number, now: number): number {
+    if (hasAllPartitions) return Math.max(maxWaitMs, slowReadMs);
+    return now - this.#allFetchedAt < leftOutMs ? 0 : slowReadMs;
   }
 
-  onComplete(now: number): void {
-    this.#completeAt = now;
+  onAllFetched(now: number): void {
+    this.#allFetchedAt = now;
   }
 
   /** Returns the pause before the next fetch. `hasBacklog` looks at each partition, so it is called only if it matters. */
   onFinished(
-    { partitions, isComplete, receivedBytes, throttleTimeMs, tookMs }: FinishedFetch,
+    { partitions, hasAllPartitions, receivedBytes, throttleTimeMs, tookMs }: FinishedFetch,
     hasBacklog: () => boolean,
   ): number {
     if (tookMs > slowResponseMs && receivedBytes > 0)
@@ -59,7 +59,7 @@ export class FetchPace {
     else if (tookMs < slowResponseMs / 4 && receivedBytes >= this.#responseBytes / 2)
       this.#responseBytes = Math.min(responseBytesMax, this.#responseBytes * 2);
     // Kafka answers at once, and without records, at the empty end of a compacted log.
-    const isEarly = receivedBytes === 0 && tookMs < localWaitMs && isComplete;
+    const isEarly = receivedBytes === 0 && tookMs < localWaitMs && hasAllPartitions;
     this.#earlyResponses = isEarly ? this.#earlyResponses + 1 : 0;
     const intervalMs = Math.floor(partitions * intervalMsPerPartition - tookMs);
     return Math.max(

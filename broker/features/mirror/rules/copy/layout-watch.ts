@@ -5,11 +5,10 @@
 // - A closed partition of a compacted topic does not follow its source's start, because the copy of its target may still lack the keys.
 //   The controller empties it (`broker/features/mirror/rules/sync/layout-plan.ts`).
 //
-// The *mark* of an answer tells its layout in two rising numbers: `foldStamp` for the step of the last fold, and `barrierMs` for the start
-// of the order barrier (`common/protocol/mirror/copy-fetch.ts`).
+// See `docs/internals/mirror.md#folds-and-order-barriers-of-the-source`.
 
 import type { FetchResponsePartition } from '../../../../../common/protocol/generated/fetch.ts';
-import { layoutIn, type LayoutMark } from '../../../../../common/protocol/mirror/copy-fetch.ts';
+import { layoutIn, type LayoutVersion } from '../../../../../common/protocol/mirror/copy-fetch.ts';
 import type { MirrorProblem } from '../../../../../common/protocol/mirror/mirror-problem.ts';
 import type { TopicMirror } from '../../../../../common/protocol/mirror/topic-mirror.ts';
 import { closes } from '../../../../core/metadata/feature-records/fold.ts';
@@ -36,7 +35,7 @@ export class LayoutWatch {
   readonly #topic: WatchedTopic;
   readonly #leader: WatchedLeader;
   readonly #hasBegun: () => boolean;
-  #awaited: { readonly mark: LayoutMark; readonly since: number } | undefined;
+  #awaited: { readonly version: LayoutVersion; readonly since: number } | undefined;
   #pausedUntil = 0;
   /** The highest start of the source partition that was checked for a fold. Only a higher start needs another question. */
   #explainedStart = 0;
@@ -59,10 +58,10 @@ export class LayoutWatch {
   }
 
   get awaitsLayout(): boolean {
-    return this.#awaited !== undefined && !this.#isKnown(this.#awaited.mark);
+    return this.#awaited !== undefined && !this.#isKnown(this.#awaited.version);
   }
 
-  #isKnown({ foldStamp, barrierMs }: LayoutMark): boolean {
+  #isKnown({ foldStamp, barrierMs }: LayoutVersion): boolean {
     const stored = this.#topic.image.mirror?.layout;
     return !this.isStored || !stored || (foldStamp <= stored.foldStamp && barrierMs <= stored.barrierMs);
   }
@@ -82,18 +81,21 @@ export class LayoutWatch {
     return logStartOffset > this.#leader.stored.log.logStartOffset;
   }
 
-  /** True if the answer may show a fold, but has no mark. Release 0.2.0 sends none. */
+  /** True if the answer may show a fold, but has no layout version. Release 0.2.0 sends none. */
   isUnexplained(answer: FetchResponsePartition): boolean {
     const isNewStart = this.#movesStart(answer) && answer.logStartOffset > this.#explainedStart;
     const mayBeClosed = this.#leader.partition > 0 && this.#topic.config.cleanupPolicy.includes('compact');
     return isNewStart && mayBeClosed && layoutIn(answer) === undefined;
   }
 
-  /** Returns false if the answer must be dropped. `asked` is the mark that the fetcher has asked for, if the answer `isUnexplained`. */
-  admits(answer: FetchResponsePartition, asked: LayoutMark | undefined, now: number): boolean {
-    const mark = layoutIn(answer) ?? asked;
-    const isAwaited = mark !== undefined && !this.#isKnown(mark);
-    this.#awaited = isAwaited ? { mark, since: this.#awaited?.since ?? now } : undefined;
+  /**
+   * Returns false if the answer must be dropped. `asked` is the version that the fetcher has asked for, if
+   * the answer `isUnexplained`.
+   */
+  admits(answer: FetchResponsePartition, asked: LayoutVersion | undefined, now: number): boolean {
+    const version = layoutIn(answer) ?? asked;
+    const isAwaited = version !== undefined && !this.#isKnown(version);
+    this.#awaited = isAwaited ? { version, since: this.#awaited?.since ?? now } : undefined;
     const fold = this.#topic.image.mirror?.fold;
     // The second rule of the header. `copies` means that the fold merges keys, as it does in a compacted topic.
     const holdsKeys = fold?.copies === true && closes(fold, this.#leader.partition) && this.#hasBegun();

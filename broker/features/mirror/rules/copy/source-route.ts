@@ -1,7 +1,7 @@
 // Decides from the metadata of the source cluster which of its brokers a mirrored partition is fetched from.
 //
-// A *place* is a source partition with its leader and leader epoch. The route `stay` keeps the present fetcher. `suspect` reports a failure
-// that later attempts must confirm (`copy-problems.ts`).
+// The route `stay` keeps the present fetcher. `suspect` reports a failure that retries must confirm
+// (`copy-problems.ts`).
 
 import type { Uuid } from '../../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../../common/base/uuid.ts';

@@ -1,4 +1,6 @@
 // Decides from the metadata what happens to the write of a client to a mirrored partition that is not writable yet.
+//
+// See `docs/internals/mirror.md#phases`.
 
 import { assertNever } from '../../../../../common/base/assert.ts';
 import { isForwardingOn } from '../../../../../common/protocol/mirror/forward-setting.ts';

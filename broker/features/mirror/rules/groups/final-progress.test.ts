@@ -4,14 +4,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FinalProgress } from './final-progress.ts';
 
-test('a shard is complete after a whole try in which none of its groups has failed', () => {
+test('a shard is complete after a whole pass in which none of its groups has failed', () => {
   const progress = new FinalProgress<object>();
   const good = {};
   const bad = {};
-  progress.beginTry([good, bad]);
-  progress.endTry();
+  progress.beginPass([good, bad]);
+  progress.endPass();
   assert.equal(progress.isComplete(good), false);
-  progress.beginTry([good, bad]);
+  progress.beginPass([good, bad]);
   progress.onGroupFailed(bad);
   progress.onAllGroupsAsked();
   assert.deepEqual([progress.isComplete(good), progress.isComplete(bad)], [true, false]);

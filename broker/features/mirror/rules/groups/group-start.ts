@@ -1,17 +1,19 @@
 // Decides when the members of a group may start to read mirrored topics in this cluster.
 //
-// A group that reads in both clusters processes records twice. So each join waits for a *check* of the source cluster. The check passes
-// if the group has no members there, and its last offsets there are committed here. The last check gives the group its state:
+// A group that reads in both clusters processes records twice. So each join waits for a check of the source
+// cluster. The check passes if the group has no members there, and its last offsets there are committed here.
+// The last check gives the group its state:
 //
 //   unchecked    No check has ended yet. The members wait.
 //   blocked      The source cluster has answered, but the group has members there, or its offsets are not copied yet. The members wait.
 //   failed       The source cluster has not answered. The members wait, but not for ever: see `givesUpOnSource`.
 //   passed       The members that have waited for this check may join. A later join needs a new check.
 //   passed-late  The check has passed after a join had timed out. The retry of that join needs no new check, which would be too slow again.
+//
+// See `docs/internals/mirror.md#groups`.
 
 import type { SourceContact } from './source-contact.ts';
-
-export type JoinVerdict = { readonly kind: 'join' } | { readonly kind: 'wait'; readonly reason: string };
+import type { JoinVerdict } from '../../../../core/group/join-verdict.ts';
 
 export type StartCheck =
   | { readonly kind: 'passed' }

@@ -3,6 +3,8 @@
 // The source cluster may compact a forwarded batch before it is copied. The copy then has only a part of the batch, its header, or a gap.
 // After a failover, it may lack the later values of those keys too, so an acknowledgement could be false. A second write could replace a
 // later value of the same producer. So the producer gets a final error, and its application learns that the outcome is unknown.
+//
+// See `docs/internals/mirror.md#forwarded-writes`.
 
 import type {
   ProducerBatch,

@@ -10,11 +10,13 @@
 // folds treats them as one, which closes all partitions from the first emptied one on.
 //
 // For example, the source has folded from 4 to 2 partitions, and its partitions 0 and 1 then ended at 900 and 700. Until the copy has these
-// offsets, the plan is `awaiting`: 2 and 3 have *ended* (`endedFrom` is 2), so they are not fetched but keep their records. Then it is
-// `settled`.
+// offsets, the plan is `awaiting`: `endedFrom` is 2, so 2 and 3 are not fetched but keep their records.
+// Then it is `settled`.
 //
 // `history[index].startOffset` is the end at which a fold has emptied a partition. The `foldStamp` rises when a fold begins, closes its
 // partitions, and has emptied or reopened them. In a fold, `cuts` are the join offsets, and `copies` means that it merges keys.
+//
+// See `docs/internals/mirror.md#folds-and-order-barriers-of-the-source`.
 
 import type { Fold } from '../../../../../common/protocol/fold.ts';
 import { topicFoldIndexHistory } from '../../../../../common/protocol/generated/record/topic-fold.ts';

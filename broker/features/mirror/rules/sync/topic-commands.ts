@@ -1,5 +1,7 @@
 // Finds the mirrored topics whose layout needs a command to the controller, and packs topics into commands. So a pass without a difference
-// proposes nothing. The *layout* of a topic is its partition count, its last fold and its last order barrier.
+// proposes nothing.
+//
+// See `docs/internals/mirror.md#folds-and-order-barriers-of-the-source`.
 
 import { partitionsPerRequestMax } from '../../../../core/config/new-partitions.ts';
 import type { MetadataImage } from '../../../../core/metadata/image.ts';

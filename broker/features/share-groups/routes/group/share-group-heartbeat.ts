@@ -30,9 +30,9 @@ export function shareGroupHeartbeatRoute({
         return response({ errorCode: errorCode.INVALID_REQUEST, errorMessage: "GroupId can't be empty." });
       // Another feature may hold the member back, and gives its reason. Clients retry after this error.
       const wait = gate.onHeartbeat(request);
-      const errorMessage = wait && (await wait);
-      if (errorMessage !== undefined)
-        return response({ errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS, errorMessage });
+      const verdict = wait && (await wait);
+      if (verdict?.kind === 'wait')
+        return response({ errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS, errorMessage: verdict.reason });
       // During a reset of the offsets, a member would get records by the old state.
       if (stateWorker.isResetting(request.groupId))
         return response({ errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS });

@@ -5,6 +5,8 @@
 //
 // `fence` ends the writes of clients, so the second plan is final. A failed partition takes no records anyway. The last step removes only
 // offsets that its request lists.
+//
+// See `docs/internals/mirror-log.md#the-cut`.
 
 import { zeroUuid } from '../../../../../../common/base/uuid.ts';
 import { errorCode } from '../../../../../../common/protocol/error-codes.ts';

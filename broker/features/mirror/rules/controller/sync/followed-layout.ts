@@ -8,6 +8,8 @@
 //
 // For example, the source folds from 6 to 2 partitions, and fails while it drains. The failover makes the followed fold an own one, so
 // this cluster sends the writes for the partitions 2 to 5 to their targets. A failback does the reverse.
+//
+// See `docs/internals/mirror.md#folds-and-order-barriers-of-the-source`.
 
 import { leaderEpoch, type WallMs } from '../../../../../../common/base/brand.ts';
 import { barrierStateOf } from '../../../../../../common/base/order-barrier.ts';

@@ -1,7 +1,7 @@
 // The check with which each decision of a mirror's sync begins, and the decisions that write its notes.
 //
-// *Notes* are values that the cluster stores for a mirror, beside its settings. The first pass *pins* the source: it notes that cluster's
-// id, and the mirror refuses any other cluster from then on.
+// *Notes* are values that the cluster stores for a mirror, beside its settings. The first pass stores the id
+// of the source cluster, and the mirror refuses any other cluster from then on.
 
 import type { Uuid } from '../../../../../../common/base/brand.ts';
 import type { Decision } from '../../../../../../common/base/machine.ts';
