@@ -1,7 +1,7 @@
 // The state of producers from deleted batches that follow the last snapshot. A recovery removes their segments. Without that state, a retry
 // would be stored twice, and the reset marker of a mirror would be forgotten.
 //
-// Runs and batches below the checkpoint have no copy in the write-ahead log. So their state gets a snapshot before their files go.
+// The write-ahead log lacks runs, copied batches and those that it has released. So their state gets a snapshot before their files go.
 
 import { batchBaseOffset, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
@@ -73,14 +73,18 @@ export class DeletedProducers {
 
 /** Applies the batches that end at or below `end`. Damage only leaves a gap. */
 async function readSegments(
-  { context, point }: OpenPartitionOptions,
+  options: OpenPartitionOptions,
   segments: readonly Segment[],
   deleted: DeletedProducers,
   end: number,
 ): Promise<void> {
+  const { context, point, syncedOffset = 0 } = options;
+  const synced = Math.max(durableEnd(options), syncedOffset);
   for (const [index, { baseOffset, size, logPath }] of segments.entries()) {
     if (deleted.nextOffset >= end) return;
     if ((segments[index + 1]?.baseOffset ?? Infinity) <= deleted.nextOffset) continue;
+    // The replay continues a torn tail.
+    if (deleted.nextOffset >= synced && baseOffset > deleted.nextOffset) return;
     const known = baseOffset === point?.segment ? positionOf(point, deleted.nextOffset) : undefined;
     const from = known ?? 0;
     if (from >= size) continue;
@@ -107,7 +111,7 @@ export async function saveDeletedProducers(
   segments: readonly Segment[],
   names: readonly string[],
 ): Promise<{ readonly deleted?: DeletedProducers; readonly hasSaved: boolean }> {
-  const { context, point, logStartOffset, syncedOffset = 0 } = options;
+  const { context, point, logStartOffset, truncatedTo } = options;
   const end = durableEnd(options);
   const isPastPoint = logStartOffset > end;
   const kept = segments.findLastIndex(({ baseOffset }) => baseOffset <= logStartOffset);
@@ -116,9 +120,7 @@ export async function saveDeletedProducers(
   const first = hadNone ? end : Math.min(end, segments[0]?.baseOffset ?? end);
   const snapshot = newestSnapshot(context, names, { first, limit: trustedSnapshotsEnd(options) });
   const deleted = new DeletedProducers(snapshot?.offset ?? first, snapshot?.entries);
-  const readEnd = isPastPoint
-    ? Math.max(end, Math.min(syncedOffset, logStartOffset))
-    : segments[kept]!.baseOffset;
+  const readEnd = isPastPoint ? Math.min(logStartOffset, truncatedTo) : segments[kept]!.baseOffset;
   await readSegments(options, segments, deleted, readEnd);
   // Also if nothing was read: after a kill, the snapshot may not be durable.
   const hasSaved = kept > 0 && (await deleted.save(options));

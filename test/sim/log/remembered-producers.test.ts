@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Offset } from '../../../common/base/brand.ts';
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import { Follower } from './follower.ts';
 
@@ -91,6 +91,29 @@ test('a log keeps one snapshot for each segment, and two more', async () => {
     names.map(({ name }) => Number.parseInt(name, 10)).sort((a, b) => a - b),
     [10, 20, 30, 37, 38],
   );
+});
+
+test('the snapshot of a segment has the earlier batches of the write that has rolled the log', async () => {
+  const follower = await checkpointed(1);
+  const { store } = follower.life.opened;
+  for (const producerId of [1, 2, 3, 4]) {
+    const batch = batchOfBytes(200, { producerId, producerEpoch: 0, baseSequence: 0 });
+    store.append(follower.stored, batch, undefined, 0 as LeaderEpoch);
+  }
+  store.endOfTurn();
+  await follower.checkpoint();
+  await follower.truncate(3);
+  assert.deepEqual(idsOf(follower), upTo(3));
+});
+
+test('a kill after a deletion forgets no producer of a log without the write-ahead log', async () => {
+  const follower = await Follower.start({ segmentBytes: 700, flushMode: 'replicated' });
+  await write(follower, 1);
+  await follower.checkpoint();
+  await write(follower, 6);
+  await deleteBefore(follower, 6);
+  await follower.kill();
+  assert.deepEqual(idsOf(follower), upTo(7));
 });
 
 test('a truncation into the first segment keeps the producers of dropped segments', async () => {

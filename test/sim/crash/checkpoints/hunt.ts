@@ -19,6 +19,7 @@ class History {
   #nextId = 0;
   #epoch = 0;
   #acknowledged = 0;
+  #start = 0;
   readonly #trace: string[];
 
   constructor(follower: Follower, prng: Prng, seed: number) {
@@ -44,6 +45,12 @@ class History {
     if (!disk.isDead) this.#check();
   }
 
+  async #delete(offset: Offset): Promise<void> {
+    const { life, stored, disk } = this.#follower;
+    await life.opened.store.deleteRecordsBefore(stored, offset, 'delete-records');
+    if (!disk.isDead) this.#start = offset;
+  }
+
   async #step(): Promise<void> {
     const { life, stored } = this.#follower;
     const offset = this.#prng.between(stored.log.logStartOffset, stored.log.logEndOffset) as Offset;
@@ -53,7 +60,7 @@ class History {
       // A checkpoint whose files find no space.
       sync: () => life.opened.checkpointer.sync([stored], 1),
       truncate: () => this.#truncate(offset),
-      delete: () => life.opened.store.deleteRecordsBefore(stored, offset, 'delete-records'),
+      delete: () => this.#delete(offset),
       retain: () => life.housekeeping.retainBelowStart(stored),
       release: () => this.#follower.fillWriteAheadFile().then(() => life.housekeeping.checkpoint()),
     };
@@ -67,7 +74,8 @@ class History {
   #check(): void {
     const trace = this.#trace.join(', ');
     assert.equal([...this.#follower.life.opened.damaged].length, 0, `the log is damaged: ${trace}`);
-    const { logEndOffset, producers } = this.#follower.stored.log;
+    const { logStartOffset, logEndOffset, producers } = this.#follower.stored.log;
+    assert.ok(logStartOffset >= this.#start, `deleted records have returned: ${trace}`);
     assert.ok(logEndOffset >= this.#acknowledged, `acknowledged records are lost: ${trace}`);
     this.#ids.length = logEndOffset;
     const known = Array.from(producers.entries(), ({ producerId }) => producerId).sort((a, b) => a - b);

@@ -1,0 +1,64 @@
+/** Bugs that break the rules of the checkpoint journal and of the producer snapshots. */
+import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
+
+const wrongProducers = /the producers are wrong/;
+const lost = /the log is damaged|acknowledged records are lost/;
+
+export const mutants: readonly PlantedBug[] = [
+  {
+    name: 'a truncation or a deletion is only in the journal',
+    file: 'broker/log/checkpoint/checkpoint-writer.ts',
+    find: 'isPlainAdvance(before, after)',
+    replace: 'before.point.epochs === after.point.epochs',
+    expects: lost,
+  },
+  {
+    name: 'a new log start is only in the journal',
+    file: 'broker/log/checkpoint/plain-advance.ts',
+    find: "'logStartOffset', 'epochs',",
+    replace: '',
+    expects: /deleted records have returned/,
+  },
+  {
+    name: 'a snapshot is not synced',
+    file: 'broker/log/files/snapshot-files.ts',
+    find: 'file.writeSync([bytes], 0); await file.sync();',
+    replace: 'file.writeSync([bytes], 0);',
+    expects: wrongProducers,
+  },
+  {
+    name: 'retention does not wait for a snapshot',
+    file: 'broker/log/housekeeping.ts',
+    find: 'await securedEnd(this.#store, stored, start)',
+    replace: 'start',
+    expects: wrongProducers,
+  },
+  {
+    name: 'a recovery removes deleted segments without a snapshot',
+    file: 'broker/log/recovery/deleted-producers.ts',
+    find: 'kept > 0 &&',
+    replace: 'false &&',
+    expects: wrongProducers,
+  },
+  {
+    name: 'a recovery removes the snapshot of a log start after the checkpoint',
+    file: 'broker/log/recovery/partition-options.ts',
+    find: 'options.truncatedTo === 0',
+    replace: 'true',
+    expects: wrongProducers,
+  },
+  {
+    name: 'a recovery skips the batches between the snapshot and the checkpoint',
+    file: 'broker/log/recovery/partition-recovery.ts',
+    find: 'baseOffset < recovery.producersFrom',
+    replace: 'baseOffset < durableEnd(recovery.options)',
+    expects: wrongProducers,
+  },
+  {
+    name: 'the snapshot of a segment includes its first batch',
+    file: 'broker/log/producers/log-snapshots.ts',
+    find: 'this.note(baseOffset, state)',
+    replace: 'this.note(baseOffset, producers)',
+    expects: wrongProducers,
+  },
+];
