@@ -136,10 +136,14 @@ export function restartLog(log: PartitionLog, offset: Offset): string[] {
 export function rebuildProducers(log: PartitionLog, emptyAt: number | undefined): Promise<void> {
   const { producers, context, logEndOffset } = log;
   const range = { first: log.segments[0]!.baseOffset, limit: logEndOffset };
-  const snapshot = emptyAt === undefined ? newestSnapshot(context, fileNames(context), range) : undefined;
-  const from = emptyAt ?? snapshot?.offset ?? 0;
-  const lacksBatches = emptyAt === undefined && snapshot === undefined;
-  const earlier = lacksBatches ? producersBefore(producers.entries(), range.first) : [];
+  // The state of batches that a recovery has found deleted may have no file yet.
+  const noted = log.snapshots.notedUpTo(log.logStartOffset).findLast(({ offset }) => offset >= range.first);
+  const snapshot =
+    emptyAt !== undefined && emptyAt >= range.first
+      ? { offset: emptyAt, entries: [] }
+      : (newestSnapshot(context, fileNames(context), range) ?? noted);
+  const from = snapshot?.offset ?? 0;
+  const earlier = snapshot === undefined ? producersBefore(producers.entries(), range.first) : [];
   // An entry without batches may come from a marker that was just removed.
   const dropped = earlier.filter(({ batches }) => log.hasRemoteRecords || batches.length > 0);
   producers.restore(snapshot?.entries ?? dropped);

@@ -26,7 +26,7 @@ export function planSnapshot(log: PartitionLog, tailBytesMax: number): SnapshotP
   const bytesMax = tailBytesMax === 0 ? 0 : Math.max(tailBytesMax, bytesPerProducer * producers.size);
   if (last !== undefined && last[0] >= active.baseOffset && active.size - last[1] <= bytesMax) return last;
   // On a full disk, each failed checkpoint would leave its note.
-  snapshots.forgetAbove(active.baseOffset);
+  snapshots.forgetAbove(Math.max(active.baseOffset, log.logStartOffset));
   snapshots.note(writtenOffset, producers);
   return [writtenOffset, active.size];
 }

@@ -116,6 +116,17 @@ test('a kill after a deletion forgets no producer of a log without the write-ahe
   assert.deepEqual(idsOf(follower), upTo(7));
 });
 
+test('a truncation after a recovery keeps the deleted producers that the checkpoint did not have', async () => {
+  const follower = await checkpointed(0);
+  await follower.fillWriteAheadFile();
+  await follower.checkpoint();
+  await write(follower, 5);
+  await deleteBefore(follower, 3);
+  await follower.kill();
+  await follower.truncate(4);
+  assert.deepEqual(idsOf(follower), upTo(4));
+});
+
 test('a truncation into the first segment keeps the producers of dropped segments', async () => {
   const follower = await checkpointed(10);
   await deleteBefore(follower, 3);
