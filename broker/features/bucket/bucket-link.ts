@@ -82,7 +82,12 @@ export class BucketLink {
     // The retries belong to the guarded calls, so that they end when those are closed.
     const retry = <T>(work: () => Promise<T>): Promise<T> => this.calls.retry(pointAttempts, work);
     const shared = { calls: new BucketCalls(bucket, ports), crc32c: ports.crc32c, clusterId, retry };
-    const points = new PointStore({ ...shared, random: ports.random, checksChecksums: () => false });
+    const points = new PointStore({
+      ...shared,
+      budget: ports.timers.budget,
+      random: ports.random,
+      checksChecksums: () => false,
+    });
     this.unguarded = { ...shared, points, invalidations: new InvalidationStore(shared) };
   }
 
@@ -98,6 +103,7 @@ export class BucketLink {
     return new PointStore({
       calls,
       crc32c: this.#options.ports.crc32c,
+      budget: this.#options.ports.timers.budget,
       random: this.#options.ports.random,
       clusterId,
       retry: (work) => calls.retry(attempts, work),

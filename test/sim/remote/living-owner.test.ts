@@ -6,12 +6,12 @@ import { controllerRegistrationRequest } from '../../../common/protocol/generate
 import { termFeature } from '../../../broker/core/metadata/features.ts';
 import { controllerIn } from '../../../broker/core/metadata/keyed-records.ts';
 import { keptStatus } from '../../../client/kept/kept-list.ts';
-import { decodePoint, encodePoint } from '../../../broker/features/bucket/rules/point-format.ts';
 import { isAboutCluster } from '../../../broker/features/backups/rules/restored-metadata.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { auto, fill, SecondCluster, takeOver } from './owner-fixture.ts';
 import { keysIn, loseAll, takePoint } from './restore-fixture.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
+import { decodePoint, encodePoint } from '../world/plain-point.ts';
 
 const isSuperseded = (fixture: TieredFixture): boolean =>
   fixture.problem(fixture.cluster.controller) === 'superseded';

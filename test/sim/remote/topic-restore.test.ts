@@ -3,7 +3,6 @@
 // A simulation does not wait for files, so this module must be loaded before the first fold.
 import '../../../broker/features/folds/fold-work.ts';
 import assert from 'node:assert/strict';
-import { decodePoint, encodePoint } from '../../../broker/features/bucket/rules/point-format.ts';
 import { listDeletedTopics, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';
 import { savedTopics } from '../../../client/admin/topic-restore.ts';
@@ -13,6 +12,7 @@ import { simProducer } from '../transactions/sim-producer.ts';
 import { commit, committed, keysIn, takePoint } from './restore-fixture.ts';
 import { scenario, tiered } from './tiered-fixture.ts';
 import { briefRecordsOf, hiddenTopic, recordsOf, restoreOrders } from './topic-restore-fixture.ts';
+import { decodePoint, encodePoint } from '../world/plain-point.ts';
 
 const minuteMs = 60_000;
 

@@ -18,7 +18,7 @@ import { storedTopics } from '../../../core/metadata/topics.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { UnguardedAccess } from '../../bucket/bucket-link.ts';
 import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
-import { pointFileRanges, type PointWithContent } from '../../bucket/rules/invalid-parts.ts';
+import type { PointWithContent } from '../../bucket/rules/invalid-parts.ts';
 import type { InvalidatedPartition } from '../../bucket/rules/invalidation.ts';
 import { partitionPrefix } from '../../bucket/rules/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
@@ -31,9 +31,10 @@ import { emptyPointOf } from '../rules/points/point-content.ts';
 import { topicNamesIn } from '../rules/restore/lost-records.ts';
 import { ofOtherHistories } from '../rules/restore/other-histories.ts';
 import { isAboutCluster } from '../rules/restored-metadata.ts';
+import { edgesOf, joinedFileRanges } from '../../bucket/rules/points/file-ranges.ts';
 
 export interface GiveBackOrder {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'random'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'random' | 'timers'>;
   readonly access: UnguardedAccess;
   readonly configs: ConfigCache;
   readonly image: MetadataImage;
@@ -84,10 +85,17 @@ async function invalidateOthers(
   const invalidate = async (partition: InvalidatedPartition): Promise<void> => {
     const { topicId, index } = partition;
     const key = partitionKey(partition);
-    const objects = await listObjects(access, partitionPrefix(access.points.clusterId, topicId, index), 0);
+    const notes = known.get(key) ?? [];
+    const edges = edgesOf(notes);
+    const prefix = partitionPrefix(access.points.clusterId, topicId, index);
+    const { objects, highestEpoch } = await listObjects({ ...access, ports }, prefix, {
+      from: 0,
+      edges,
+      withDamaged: true,
+    });
     // A mirror of the other cluster may have raised its epochs by many jumps.
     const highest = Math.max(
-      objects.reduce((epoch, { leaderEpoch }) => Math.max(epoch, leaderEpoch), -1),
+      highestEpoch,
       ...(inPoints.get(key) ?? []).map(({ epochs }) => epochs.at(-1)?.epoch ?? -1),
     );
     const { firstEpoch, endEpoch } = foreignEpochs.of(partition, highest);
@@ -95,14 +103,14 @@ async function invalidateOthers(
     const topic = names.get(topicId) ?? (await invalidations.topicName(topicId, listed));
     const place = { topicId, index, topic, sinceMs: ports.clock.wall() };
     await invalidations.write({ ...place, firstEpoch, endEpoch, offset: 0 }, keepMs);
-    const notes = known.get(key) ?? [];
     const outdated = foreignEpochs.outdatedNotes(partition, notes);
     const log = ownLogs.get(key);
     if (log !== undefined) {
       outdated.push(...foreignEpochs.disprovedNotes(log, objects, notes));
       // The other cluster may have restored a history that this one had left, and deleted the notes of those records.
       const isReturn = foreignEpochs.hasLeftHistory(partition);
-      const ranges = [...(inAllPoints.get(key) ?? []).flatMap(pointFileRanges), ...objects];
+      const inFiles = (inAllPoints.get(key) ?? []).flatMap((one) => joinedFileRanges(one, edges));
+      const ranges = [...inFiles, ...objects];
       const noted = notes.filter((note) => !outdated.includes(note));
       for (const missing of ofOtherHistories(log, { ranges, noted, isReturn }))
         await invalidations.write({ ...place, ...missing }, keepMs);

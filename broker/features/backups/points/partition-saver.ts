@@ -19,7 +19,14 @@ import type { BrokerPorts } from '../../../ports.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import type { TieredStorage } from '../../tiering/tiered-storage.ts';
 import type { LeaderObjectManager } from '../../tiering/upload/leader-object-manager.ts';
-import { reusableFiles } from '../rules/points/reusable-files.ts';
+import {
+  reusableFiles,
+  earlierEndIn,
+  fileBytes,
+  filesBeforeCompaction,
+  smallFileBytes,
+} from '../rules/points/reusable-files.ts';
+import { firstEndingAfter } from '../../bucket/rules/points/file-list.ts';
 
 export interface SaverContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c'>;
@@ -56,7 +63,6 @@ const markersMsMax = 10_000;
 /** The save fails if the uploads make no progress for this time. */
 const uploadMsMax = 300_000;
 const blockBytes = 1 << 20;
-const fileBytesMax = 8 << 20;
 
 export class PartitionSaver {
   readonly #context: SaverContext;
@@ -148,13 +154,14 @@ export class PartitionSaver {
       cleanedOffset: leader.stored.log.cleanedOffset,
       epochBefore: (offset) => this.#epochBefore(offset),
     });
+    const earlier = filesBeforeCompaction(previous, leader.stored.log.cleanedOffset);
     const next = (): number => files.at(-1)?.endOffset ?? from;
     let end: number = leader.highWatermark;
     // While this count is above 0, compaction keeps tombstones and markers, because the files may already have their records.
     leader.stored.pointSaves++;
     try {
       while (next() < end) {
-        files.push(await this.#context.copying.run(() => this.#writeFile(next(), end)));
+        files.push(await this.#context.copying.run(() => this.#writeFile(next(), end, earlier)));
         // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The point files then need the
         // newer record too.
         if (leader.stored.cleaningEnd > end) end = leader.highWatermark;
@@ -165,28 +172,44 @@ export class PartitionSaver {
     return files;
   }
 
-  async #writeFile(baseOffset: number, limitOffset: number): Promise<SavedPartitionFile> {
+  async #writeFile(
+    baseOffset: number,
+    limitOffset: number,
+    earlier: readonly SavedPartitionFile[],
+  ): Promise<SavedPartitionFile> {
     const { ports, pool, store, tiered } = this.#context;
     const { leader, pointId } = this.#order;
     const { log } = leader.stored;
     const parts: Uint8Array[] = [];
     let endOffset = baseOffset;
     let bytes = 0;
-    while (bytes < fileBytesMax && endOffset < limitOffset) {
+    const replaced = earlier[firstEndingAfter(earlier, baseOffset)];
+    // A small rest of one earlier file may be merged with the whole next one.
+    const bytesMax = replaced === undefined ? fileBytes : fileBytes + smallFileBytes;
+    let hasEnded = false;
+    while (!hasEnded && bytes < bytesMax && endOffset < limitOffset) {
       this.#requireLeader();
       const range = { offset: endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
       const read = await readCold(log, range, { pool, crc32c: ports.crc32c });
-      parts.push(...read.parts.map((part) => new Uint8Array(part)));
+      const copies = read.parts.map((part) => new Uint8Array(part));
       releaseChunks(read.chunks);
       // A read silently skips segments that retention has deleted meanwhile, which would leave a gap in the point file.
       if (read.bytes === 0 || log.localStartOffset > endOffset)
         throw new SaveError('records were deleted during the copy');
-      endOffset = nextOffsetOf(parts);
-      bytes += read.bytes;
+      for (const batches of copies) {
+        const length = earlierEndIn(batches, { bytes, endOffset }, earlier) ?? batches.length;
+        if (length > 0) {
+          parts.push(batches.subarray(0, length));
+          endOffset = nextOffsetOf(parts);
+          bytes += length;
+        }
+        hasEnded = length < batches.length;
+        if (hasEnded) break;
+      }
       await tiered.copyRate.take(read.bytes);
     }
     this.#requireLeader();
     const place = { pointId, baseOffset, endOffset, leaderEpoch: this.#epochBefore(endOffset) };
-    return store.writePointFile({ topicId: log.topicId, index: log.partition }, place, parts);
+    return store.writePointFile({ topicId: log.topicId, index: log.partition }, place, parts, replaced);
   }
 }

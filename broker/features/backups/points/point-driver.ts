@@ -9,7 +9,6 @@
 
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
@@ -21,8 +20,7 @@ import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
 import type { InvalidReview } from '../../bucket/invalid/invalid-review.ts';
 import type { Ownership } from '../../bucket/owner/ownership.ts';
 import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
-import type { PointStore } from '../../bucket/points/point-store.ts';
-import type { RestorePoint } from '../../bucket/rules/point-format.ts';
+import { type RestorePoint, partitionKey } from '../../bucket/rules/point-format.ts';
 import { type ListedPoint, ownerOfPoint, pointId } from '../../bucket/rules/point-key.ts';
 import { writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
 import type { Takeback } from '../../bucket/rules/restore-notes.ts';
@@ -31,16 +29,17 @@ import { neededForCluster, neededForTopics, needsPlan, pruningOf } from '../rule
 import { PointSchedule } from '../rules/points/point-schedule.ts';
 import { claimBucket } from './give-back.ts';
 import { PointSurvey, type SurveyContext } from './point-survey.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
+import { checkPointFiles } from '../../bucket/points/file-check.ts';
 
 export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'> {
   readonly controller: ControllerGate;
   readonly config: () => BrokerConfig;
   readonly configs: ConfigCache;
-  readonly store: PointStore;
   readonly catalog: PointCatalog;
   readonly ownership: Ownership;
   readonly access: UnguardedAccess;
-  readonly ports: Pick<BrokerPorts, 'clock' | 'logger' | 'random'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger' | 'random' | 'timers'>;
   /**
    * Reports the records that an unclean election or a restore has removed, and names the points that must stay for
    * them.
@@ -170,8 +169,7 @@ export class PointDriver {
     // Partitions with an earlier time count as failed, so the time must rise even if the clock does not.
     const timeMs = Math.max(Math.floor(ports.clock.wall()), lastTimeMs + 1, (points.at(-1)?.timeMs ?? 0) + 1);
     const id = pointId(owner, number);
-    const files = await store.listPointFiles();
-    const previous = await this.#previous(points, files);
+    const { previous, destroyed } = await this.#previous(points);
     const surveyed = await new PointSurvey({ ...this.#options, requireActive }, id, timeMs, previous).run();
     const writer = writerFrom(configs, metadata.image(), {
       owner: ownerOfPoint({ id }),
@@ -195,7 +193,7 @@ export class PointDriver {
     ports.logger[failedPartitions === 0 ? 'info' : 'warn']('a restore point is written', fields);
     // Ownership is checked again before deletions, because a restore that has begun meanwhile needs the older point files.
     ownership.judge(await store.list(id));
-    if (ownership.problem === undefined) await this.#deleteOthers([...points, written], point, files);
+    if (ownership.problem === undefined) await this.#deleteOthers([...points, written], point, destroyed);
     return 'written';
   }
 
@@ -205,32 +203,36 @@ export class PointDriver {
    */
   async #previous(
     points: readonly ListedPoint[],
-    files: ReadonlyMap<string, number>,
-  ): Promise<SavedPartition[]> {
+  ): Promise<{ previous: SavedLog[]; destroyed: ReadonlySet<string> }> {
     const { store, ports } = this.#options;
+    const report = ({ key }: ListedPoint): void =>
+      ports.logger.error('a restore point is damaged; the next one replaces it', { key });
     for (const listed of points.toReversed()) {
       const point = await store.read(listed);
-      const whole = point?.partitions.filter((saved) => store.missingPointFiles(saved, files).length === 0);
-      if (whole === undefined || whole.length < point!.partitions.length)
-        ports.logger.error('a restore point is damaged; the next one replaces it', { key: listed.key });
-      if (whole !== undefined) return whole;
+      if (point === undefined) {
+        report(listed);
+        continue;
+      }
+      const { lastLost, destroyed } = await checkPointFiles(store, point.partitions);
+      if (lastLost.size > 0) report(listed);
+      return { previous: point.partitions.filter((saved) => !lastLost.has(partitionKey(saved))), destroyed };
     }
-    return [];
+    return { previous: [], destroyed: new Set() };
   }
 
   /**
    * Deletes the points that need not stay, and then the point files that no kept point uses. In this order, a crash leaves
-   * no point without its point files. `files` were listed before the leaders saved the newest point.
+   * no point without its point files.
    */
   async #deleteOthers(
     points: readonly ListedPoint[],
     newest: RestorePoint,
-    files: ReadonlyMap<string, number>,
+    destroyed: ReadonlySet<string>,
   ): Promise<void> {
     const { store, review, ports, config, catalog, metadata } = this.#options;
     const last = points.at(-1)!;
     const intact = [...(await readPoints(store, points.slice(0, -1))), { listed: last, point: newest }];
-    const listing = { clusterId: store.clusterId, points, intact, fileKeys: [...files.keys()] };
+    const listing = { clusterId: store.clusterId, points, intact };
     const needed = [
       ...neededForCluster(listing, this.#state.plan, config(), ports.clock.wall()),
       ...neededForTopics(
@@ -239,7 +241,7 @@ export class PointDriver {
         metadata.image(),
         ports.clock.wall() - config().caudalRemoteDeletedTopicsMs,
       ),
-      ...(await review.run(intact, files)),
+      ...(await review.run(intact, destroyed)),
     ];
     const pruning = pruningOf(listing, needed, this.#unreadKeys);
     this.#unreadKeys = pruning.unreadKeys;
@@ -250,6 +252,6 @@ export class PointDriver {
         (key) => store.delete(key),
       );
     await deleteAll(pruning.pointKeys);
-    await deleteAll(pruning.fileKeys);
+    await store.visitPointFiles((files) => deleteAll(files.map(({ key }) => key).filter(pruning.isNeedless)));
   }
 }

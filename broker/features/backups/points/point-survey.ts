@@ -5,7 +5,6 @@
 // drops its jobs of an earlier one.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type {
   SavePartitionsRequest,
   SavePartitionsResponse,
@@ -14,12 +13,7 @@ import { noLeader } from '../../../core/metadata/partition-image.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
 import type { BrokerPorts } from '../../../ports.ts';
-import {
-  decodeSaved,
-  encodeSaved,
-  partitionKey,
-  type RestorePoint,
-} from '../../bucket/rules/point-format.ts';
+import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import { withoutTopicRestores } from '../../bucket/rules/saved-topics.ts';
 import {
   isOfGroups,
@@ -29,10 +23,16 @@ import {
   type WantedPartition,
   wantedPartitions,
 } from '../rules/points/point-content.ts';
+import { type SavedLog, encodeSaved, readSavedLog } from '../../bucket/rules/points/saved-log-format.ts';
+import { mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
+import { PieceReader } from '../../bucket/rules/points/piece-reader.ts';
+import type { PointStore } from '../../bucket/points/point-store.ts';
+import { outlineOf, shownFilesMin, withoutPlaceholders } from '../rules/points/file-outline.ts';
 
 export interface SurveyContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
   readonly metadata: Pick<MetadataView, 'image'>;
+  readonly store: PointStore;
   /** Resolves to undefined if the broker does not answer. */
   readonly ask: (
     broker: BrokerId,
@@ -46,6 +46,8 @@ export interface SurveyContext {
 interface PendingSave extends WantedPartition {
   /** The time of the first failed attempt to save it. */
   failsSince?: number;
+  /** Its outline in the last point, which each request repeats. */
+  previous?: Uint8Array;
 }
 
 /**
@@ -55,6 +57,8 @@ interface PendingSave extends WantedPartition {
 const patienceMs = 30_000;
 const retryMs = 500;
 const partitionsPerRequest = 2_000;
+/** After a compaction, a leader can reuse only files that it sees. A request shows this many: 1.3 MB for 160 GB. */
+const compactedFilesPerRequest = 20_000;
 const roundsMax = 3;
 /** The log names this many failed partitions. Further ones are only counted. */
 const loggedMax = 10;
@@ -67,11 +71,11 @@ export class PointSurvey {
    * The content of each partition, by `partitionKey`. It begins as that of the last point, and each successful save
    * replaces an entry.
    */
-  readonly #saved: Map<string, SavedPartition>;
+  readonly #saved: Map<string, SavedLog>;
   #round = 0;
   #failures = 0;
 
-  constructor(context: SurveyContext, id: string, timeMs: number, previous: readonly SavedPartition[]) {
+  constructor(context: SurveyContext, id: string, timeMs: number, previous: readonly SavedLog[]) {
     this.#context = context;
     this.#id = id;
     this.#timeMs = timeMs;
@@ -123,10 +127,8 @@ export class PointSurvey {
     pending: Map<string, PendingSave>,
   ): Promise<void> {
     if (leader === undefined) return asked.forEach((one) => pending.delete(partitionKey(one)));
-    const partitions = asked.map(({ topicId, index }) => {
-      const previous = this.#saved.get(partitionKey({ topicId, index }));
-      return { topicId, index, previous: previous?.files.length ? encodeSaved(previous) : null };
-    });
+    const { store } = this.#context;
+    const partitions = await store.inSlices(this.#withOutlines(asked));
     const request = { pointId: this.#id, round: this.#round, partitions };
     const response = leader === noLeader ? undefined : await this.#context.ask(leader, request);
     if (response === undefined || response.errorCode !== 0) {
@@ -134,15 +136,42 @@ export class PointSurvey {
         leader === noLeader ? 'it has no leader' : `broker ${leader} does not answer, or has no bucket`;
       return asked.forEach((one) => this.#onFailure(one, problem, pending));
     }
-    for (const { saved, problem, ...name } of response.partitions) {
+    // The bytes of a response are views of a receive buffer, and the loop pauses.
+    const results = response.partitions.map((one) => ({
+      ...one,
+      saved: one.saved && new Uint8Array(one.saved),
+    }));
+    for (const { saved, problem, ...name } of results) {
       const one = pending.get(partitionKey(name));
       if (one === undefined) continue;
       if (saved === null) this.#onFailure(one, problem, pending);
       else {
-        this.#saved.set(partitionKey(one), { ...decodeSaved(saved), timeMs: this.#timeMs });
+        const answer = await store.inSlices(readSavedLog(new PieceReader(saved)));
+        const whole = await store.inSlices(
+          withoutPlaceholders(answer, this.#saved.get(partitionKey(one))?.files),
+        );
+        this.#saved.set(partitionKey(one), { ...whole, timeMs: this.#timeMs });
         pending.delete(partitionKey(one));
       }
     }
+  }
+
+  #withOutlines(asked: readonly PendingSave[]): Steps<SavePartitionsRequest['partitions']> {
+    let left = compactedFilesPerRequest;
+    return mapInSteps(asked, (one) => {
+      const { topicId, index } = one;
+      const saved = this.#saved.get(partitionKey(one));
+      if (saved === undefined || saved.files.length === 0) return { topicId, index, previous: null };
+      const more = saved.cleanedOffset > 0 ? Math.min(left, saved.files.length) : 0;
+      left -= more;
+      // A leader uses its own leader epochs.
+      one.previous ??= encodeSaved({
+        ...saved,
+        epochs: [],
+        files: outlineOf(saved.files, shownFilesMin + more),
+      });
+      return { topicId, index, previous: one.previous };
+    });
   }
 
   #onFailure(one: PendingSave, reason: string, pending: Map<string, PendingSave>): void {

@@ -15,11 +15,14 @@ import type {
   SavePartitionsResponsePartition,
 } from '../../../../common/protocol/generated/save-partitions.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
-import { decodeSaved, encodeSaved, partitionKey } from '../../bucket/rules/point-format.ts';
+import { partitionKey } from '../../bucket/rules/point-format.ts';
 import { isPointId } from '../../bucket/rules/point-key.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { PartitionSaver, SaveError, type SaverContext } from './partition-saver.ts';
+import { decodeSaved, writeSavedLog } from '../../bucket/rules/points/saved-log-format.ts';
+import { PointFileList } from '../../bucket/rules/points/file-list.ts';
+import { Writer } from '../../../../common/protocol/writer.ts';
 
 interface SaveJob {
   readonly ended: Promise<void>;
@@ -28,6 +31,8 @@ interface SaveJob {
 
 /** The longest wait for the jobs before the response is sent. It is below the timeout of the request. */
 const answerMsMax = 1_000;
+/** A response ends with the result that reaches this size. The next request gets the others. */
+const answerBytes = 1 << 20;
 /** These errors are reported to the controller as the problem of one partition. Any other error is a bug. */
 const operatingErrors = [SaveError, ObjectStoreError, DiskError, CorruptLogError, ProtocolError];
 
@@ -56,7 +61,13 @@ export class SaveJobs {
       Promise.all(asked.map(({ ended }) => ended)),
       this.#context.tiered.calls.pause(answerMsMax),
     ]);
-    const results = asked.flatMap(({ result }) => result ?? []);
+    const results: SavePartitionsResponsePartition[] = [];
+    let bytes = 0;
+    for (const { result } of asked) {
+      if (result === undefined || bytes >= answerBytes) continue;
+      results.push(result);
+      bytes += result.saved?.length ?? 0;
+    }
     // Ended jobs are forgotten. So the next request repeats a job that has failed, or whose response was lost.
     for (const result of results) jobs.delete(partitionKey(result));
     return { errorCode: errorCode.NONE, partitions: results };
@@ -97,6 +108,10 @@ export class SaveJobs {
       isWanted,
       previous: previous === null ? undefined : decodeSaved(previous),
     };
-    return encodeSaved(await new PartitionSaver(this.#context, order).save());
+    const saved = await new PartitionSaver(this.#context, order).save();
+    const files = await this.#context.store.inSlices(PointFileList.from(saved.files));
+    const writer = new Writer(256);
+    writeSavedLog(writer, { ...saved, files }, (page) => writer.link(page));
+    return writer.toBytes();
   }
 }

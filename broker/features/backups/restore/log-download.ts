@@ -6,7 +6,6 @@
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { Disk } from '../../../../common/port/disk.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
@@ -24,6 +23,7 @@ import { awaitedPartitions, planFromOrigin, readsFromOrigin } from '../rules/res
 import { hasObjects } from '../rules/saved-log.ts';
 import { ReplicaBuilder } from './replica-builder.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 
 export interface DownloadOrder {
   /** The data folder. The caller must hold its lock. */
@@ -106,12 +106,12 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
     onWalFailure: (error) => store.goOffline(error),
   });
   const builder = new ReplicaBuilder(run, points, store, plan.timeMs);
-  const total = own.flatMap(({ files }) => files).reduce((sum, { bytes }) => sum + bytes, 0);
+  const total = own.reduce((sum, { files }) => sum + files.bytes, 0);
   const mebibytes = (bytes: number): string => (bytes / 2 ** 20).toFixed(1);
   let done = 0;
   run.step = () =>
     `restoring the logs: ${done} of ${own.length} partitions, ${mebibytes(builder.bytes)}${isFromOrigin ? '' : ` of ${mebibytes(total)}`} MiB`;
-  const fill = async (saved: SavedPartition): Promise<void> => {
+  const fill = async (saved: SavedLog): Promise<void> => {
     const topic = storedTopic(image.topics, saved.topicId)!;
     const identity = { topic: topic.name, topicId: topic.id, partition: saved.index };
     const add = (): StoredPartition => store.add(identity, configs.topicConfig(image, topic.name));

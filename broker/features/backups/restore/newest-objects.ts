@@ -1,12 +1,11 @@
 // Compares a tiered partition of a restore point with the objects that the bucket has now. This file lists and verifies the objects.
 // `../rules/restore/log-extension.ts` decides which of them continue the log, and has an example.
 
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import type { Invalidation } from '../../bucket/rules/invalidation.ts';
 import { decodeTrailer } from '../../bucket/rules/object-format.ts';
-import { partitionPrefix } from '../../bucket/rules/object-key.ts';
+import { partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
 import { markersAfter } from '../../bucket/rules/open-transactions.ts';
 import {
   coverageOf,
@@ -15,18 +14,37 @@ import {
   isOfOtherHistory,
   newerObjects,
   type PartitionListing,
+  comparedOffsets,
+  entriesToSplit,
 } from '../rules/restore/log-extension.ts';
-import { listObjects } from './object-listings.ts';
+import { listObjects, objectsOf } from './object-listings.ts';
 import type { RestoreRun } from './restore-run.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
+import { edgesOf } from '../../bucket/rules/points/file-ranges.ts';
+
+/** Yields the objects that may extend the log, newest first. Each comes with a listing in which it has its own entry. */
+async function* candidates(
+  run: Pick<RestoreRun, 'calls' | 'retry'>,
+  prefix: string,
+  saved: SavedLog,
+  all: PartitionListing,
+): AsyncGenerator<{ object: RemoteObject; listing: PartitionListing }> {
+  for (const entry of newerObjects(saved, all)) {
+    const objects = await objectsOf(run, prefix, entry);
+    const listing = { ...all, objects: all.objects.toSpliced(all.objects.indexOf(entry), 1, ...objects) };
+    for (const object of newerObjects(saved, { ...all, objects })) yield { object, listing };
+  }
+}
 
 /** Extends a partition up to the newest intact object of its own history. */
 async function extended(
   run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
   store: PointStore,
-  saved: SavedPartition,
-  listing: PartitionListing,
-): Promise<SavedPartition> {
-  for (const object of newerObjects(saved, listing)) {
+  saved: SavedLog,
+  all: PartitionListing,
+): Promise<Omit<FoundPartition, 'highestEpoch'>> {
+  const prefix = partitionPrefix(store.clusterId, saved.topicId, saved.index);
+  for await (const { object, listing } of candidates(run, prefix, saved, all)) {
     const trailer = await store.download(object.key, [object.dataBytes, object.trailerBytes], (bytes) =>
       decodeTrailer(bytes, object, run.ports.crc32c),
     );
@@ -36,10 +54,13 @@ async function extended(
       run.ports.logger.error('an object after the restore point is damaged', { key: object.key });
       continue;
     }
-    const longer = extendedTo(saved, object, trailer.epochs, listing);
-    if (longer !== undefined) return longer;
+    const objects = [...listing.objects];
+    for (const entry of entriesToSplit(objects, trailer.epochs))
+      objects.splice(objects.indexOf(entry), 1, ...(await objectsOf(run, prefix, entry)));
+    const longer = extendedTo(saved, object, trailer.epochs, { ...listing, objects });
+    if (longer !== undefined) return coverageOf(longer, saved, listing);
   }
-  return saved;
+  return coverageOf(saved, saved, all);
 }
 
 /** Adds the markers that the log lacks if it ends with an object. Point files reach up to the high watermark, and so have these markers. */
@@ -65,13 +86,10 @@ export async function withLostMarkers(
 export async function withNewestObjects(
   run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
   store: PointStore,
-  inPoint: SavedPartition,
+  inPoint: SavedLog,
   knownInvalidations?: readonly Invalidation[],
 ): Promise<FoundPartition> {
   const prefix = partitionPrefix(store.clusterId, inPoint.topicId, inPoint.index);
-  const listed = await listObjects(run, prefix, 0);
-  // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
-  const objects = listed.filter(({ isWhole }) => isWhole);
   const { calls, ports } = run;
   const retry = <T>(work: () => Promise<T>): Promise<T> => run.retry(work);
   const invalidationStore = new InvalidationStore({
@@ -80,8 +98,14 @@ export async function withNewestObjects(
     clusterId: store.clusterId,
     retry,
   });
-  const invalidations = knownInvalidations ?? (await invalidationStore.list(inPoint.topicId, inPoint.index));
-  const saved = await extended(run, store, inPoint, { objects, invalidations });
-  const highestEpoch = listed.reduce((highest, { leaderEpoch }) => Math.max(highest, leaderEpoch), -1);
-  return { ...coverageOf(saved, inPoint, { objects, invalidations }), highestEpoch };
+  const listNotes = async (): Promise<readonly Invalidation[]> =>
+    knownInvalidations ?? invalidationStore.list(inPoint.topicId, inPoint.index);
+  // A leader writes its notes before its objects, so they are listed last. But their offsets must be known before.
+  for (let invalidations = await listNotes(); ; ) {
+    const edges = comparedOffsets(inPoint, invalidations);
+    const { objects, highestEpoch } = await listObjects(run, prefix, { from: 0, edges });
+    invalidations = await listNotes();
+    if (edgesOf(invalidations).every((offset) => edges.includes(offset)))
+      return { ...(await extended(run, store, inPoint, { objects, invalidations })), highestEpoch };
+  }
 }

@@ -1,7 +1,6 @@
 // Reads a tiered partition of a restore point as batches for a disk, for a clone that has no bucket (`clone.ts`). As in the restore of
 // a topic, the batches lose their producers, and transactions get the outcomes that their objects have noted.
 
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import {
   batchBaseOffset,
   batchBytes,
@@ -12,15 +11,16 @@ import { emptyBatches } from '../../../log/batch/empty-batches.ts';
 import { firstWholeOffset } from '../rules/saved-log.ts';
 import { restoredBatch } from '../rules/topic-restore/restored-batches.ts';
 import { type SavedBucket, savedRuns, validObjects } from '../topic-restore/saved-records.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 
 /** The offset from which the origin still has all objects. Its retention may raise it at any time. */
-export const firstStoredOffset = async (bucket: SavedBucket, saved: SavedPartition): Promise<number> =>
-  firstWholeOffset(saved, await validObjects(bucket, saved), () => true);
+export const firstStoredOffset = async (bucket: SavedBucket, saved: SavedLog): Promise<number> =>
+  firstWholeOffset(saved, await validObjects(bucket, saved));
 
 /** Yields the batches of one download at a time. The first may begin below `from`. Rejects with RestoreError if an object is gone. */
 export async function* batchesOfObjects(
   bucket: SavedBucket,
-  saved: SavedPartition,
+  saved: SavedLog,
   from: number,
 ): AsyncGenerator<Uint8Array[]> {
   const { crc32c } = bucket.ports;

@@ -4,8 +4,10 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { ListedRemoteObject } from '../../bucket/bucket-calls.ts';
 import type { InvalidatedPartition } from '../../bucket/rules/invalidation.ts';
-import { clusterPrefix, partitionPrefix } from '../../bucket/rules/object-key.ts';
+import { clusterPrefix, partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
 import type { RestoreRun } from './restore-run.ts';
+import { type JoinedObject, joinObjects } from '../rules/restore/joined-objects.ts';
+import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
 
 type ListingAccess = Pick<RestoreRun, 'calls' | 'retry'>;
 
@@ -53,14 +55,55 @@ export const highestEpochOf = (
     return highest;
   });
 
-/** The objects below the prefix of a partition, from the one with the offset `from` on. */
+export interface ObjectSelection {
+  /** The listing begins with the object that has this offset. */
+  readonly from: number;
+  /** The offsets with which the caller compares the objects (`joinObjects`). */
+  readonly edges: readonly number[];
+  /** True to include the objects whose size differs from the size in their key. They are damaged. */
+  readonly withDamaged?: boolean;
+}
+
+/** Lists the objects below the prefix of a partition, and joins those of each page. `highestEpoch` counts damaged ones too. */
 export const listObjects = (
+  run: ListingAccess & { readonly ports: Pick<RestoreRun['ports'], 'timers'> },
+  prefix: string,
+  { from, edges, withDamaged = false }: ObjectSelection,
+): Promise<{ objects: JoinedObject[]; highestEpoch: number }> =>
+  run.retry(async () => {
+    const { budget } = run.ports.timers;
+    const objects: JoinedObject[] = [];
+    let highestEpoch = -1;
+    for await (const page of run.calls.objects(prefix, from, 1_000)) {
+      for (const { leaderEpoch } of page) highestEpoch = Math.max(highestEpoch, leaderEpoch);
+      objects.push(...joinObjects(withDamaged ? page : page.filter(({ isWhole }) => isWhole), edges));
+      if (budget.isSpent()) await budget.nextSlice();
+    }
+    return { objects, highestEpoch };
+  });
+
+/** The objects that end after `from`, and not after `end`. */
+export const objectsBetween = (
   run: ListingAccess,
   prefix: string,
-  from: number,
+  { from, end }: ValidOffsets,
 ): Promise<ListedRemoteObject[]> =>
   run.retry(async () => {
-    const all: ListedRemoteObject[] = [];
-    for await (const page of run.calls.objects(prefix, from, 1_000)) all.push(...page);
-    return all;
+    const found: ListedRemoteObject[] = [];
+    for await (const page of run.calls.objects(prefix, from, 1_000)) {
+      found.push(...page.filter(({ endOffset }) => endOffset <= end));
+      if ((page.at(-1)?.endOffset ?? 0) > end) break;
+    }
+    return found;
   });
+
+/** The objects for which an entry of `listObjects` stands. Some may have been deleted since. */
+export async function objectsOf(
+  run: ListingAccess,
+  prefix: string,
+  entry: JoinedObject,
+): Promise<RemoteObject[]> {
+  if (entry.joinedCount === undefined) return [entry];
+  const listed = await objectsBetween(run, prefix, { from: entry.baseOffset, end: entry.endOffset });
+  return listed.filter(({ isWhole, leaderEpoch }) => isWhole && leaderEpoch === entry.leaderEpoch);
+}

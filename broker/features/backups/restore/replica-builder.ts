@@ -6,7 +6,6 @@
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../../common/protocol/record-batch.ts';
 import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
@@ -19,6 +18,8 @@ import { pointFileKey } from '../../bucket/rules/point-key.ts';
 import { batchesOfObjects, firstStoredOffset } from './object-batches.ts';
 import { damagedPointFile } from './restore-plan.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
+import type { SavedPartitionFile } from '../../../../common/protocol/generated/record/saved-partition.ts';
 
 /** One download has `filesPerDownload` point files of one log. This many downloads are in memory at once. */
 const downloadsInFlight = 8;
@@ -47,15 +48,18 @@ export class ReplicaBuilder {
     this.#timeMs = timeMs;
   }
 
-  async fill(stored: StoredPartition, saved: SavedPartition, topic: TopicImage): Promise<void> {
+  async fill(stored: StoredPartition, saved: SavedLog, topic: TopicImage): Promise<void> {
     const { files, startOffset, filesOffset } = saved;
     // `beginCopy` makes the log bypass the write-ahead log. Its records become durable when the store is closed.
     this.#store.beginCopy(stored);
     if (files.length === 0) await this.#begin(stored, saved, filesOffset);
-    for (let at = 0; at < files.length; at += filesPerDownload)
-      await this.#downloads.run(() =>
-        this.#appendFiles(stored, saved, files.slice(at, at + filesPerDownload)),
-      );
+    let isFirst = true;
+    for (const page of files.byPage())
+      for (let at = 0; at < page.length; at += filesPerDownload) {
+        const some = page.slice(at, at + filesPerDownload);
+        await this.#downloads.run(() => this.#appendFiles(stored, saved, some, isFirst));
+        isFirst = false;
+      }
     // The open transactions of a mirrored topic end in its source cluster. Its mirror copies their markers when it is resumed.
     if (isWritable(topic, saved.index)) this.#endTransactions(stored, saved);
     await this.#store.deleteRecordsBefore(stored, startOffset as Offset, 'restored-start');
@@ -63,7 +67,7 @@ export class ReplicaBuilder {
   }
 
   /** Brings the records of the objects to the disk too. If the origin deletes an object meanwhile, the log begins again after it. */
-  async fillFromObjects(stored: StoredPartition, saved: SavedPartition): Promise<void> {
+  async fillFromObjects(stored: StoredPartition, saved: SavedLog): Promise<void> {
     const bucket = this.#run.savedRecordsOf(this.#points.clusterId);
     let start = await firstStoredOffset(bucket, saved);
     for (;;) {
@@ -85,7 +89,7 @@ export class ReplicaBuilder {
     stored.highWatermark = stored.log.logEndOffset;
   }
 
-  async #appendObjects(stored: StoredPartition, saved: SavedPartition, start: number): Promise<void> {
+  async #appendObjects(stored: StoredPartition, saved: SavedLog, start: number): Promise<void> {
     const restartAt = async (offset: number): Promise<void> => {
       if (offset > 0) await this.#store.truncator.restartAt(stored, offset as Offset, 'restored-start');
     };
@@ -111,8 +115,9 @@ export class ReplicaBuilder {
 
   async #appendFiles(
     stored: StoredPartition,
-    saved: SavedPartition,
-    files: SavedPartition['files'],
+    saved: SavedLog,
+    files: readonly SavedPartitionFile[],
+    isFirst: boolean,
   ): Promise<void> {
     const { filesOffset } = saved;
     const contents = await Promise.all(files.map((file) => this.#points.readPointFile(saved, file)));
@@ -121,7 +126,7 @@ export class ReplicaBuilder {
       if (content === undefined)
         throw damagedPointFile(pointFileKey(this.#points.clusterId, saved, file), stored.log.name);
       const batches = batchesFrom(content, filesOffset);
-      if (file === saved.files[0])
+      if (isFirst && at === 0)
         await this.#begin(stored, saved, Math.min(filesOffset, batchBaseOffset(batches, 0)));
       stored.noteHoles(batches, saved.endOffset);
       this.#append(stored, batches);
@@ -134,11 +139,7 @@ export class ReplicaBuilder {
    * Starts the log so that its first batch on the disk begins at `offset`. The offset is above the log start if earlier
    * records are in objects. It is below the log start if DeleteRecords has removed the first records of that batch.
    */
-  async #begin(
-    stored: StoredPartition,
-    { startOffset, epochs }: SavedPartition,
-    offset: number,
-  ): Promise<void> {
+  async #begin(stored: StoredPartition, { startOffset, epochs }: SavedLog, offset: number): Promise<void> {
     const { truncator } = this.#store;
     if (offset > startOffset) {
       const older = (epochs as EpochStart[]).filter((start) => start.startOffset < offset);
@@ -172,7 +173,7 @@ export class ReplicaBuilder {
   }
 
   /** A transaction in an object keeps the outcome that it had. One that is open in the point files is aborted. */
-  #endTransactions(stored: StoredPartition, { epochs, lostMarkers }: SavedPartition): void {
+  #endTransactions(stored: StoredPartition, { epochs, lostMarkers }: SavedLog): void {
     const { log } = stored;
     const aborts = [...log.producers.entries()]
       .filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0)

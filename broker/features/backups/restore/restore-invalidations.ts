@@ -9,7 +9,6 @@
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { invalidKeepMsDefault } from '../../../core/config/tables/broker-bucket-configs.ts';
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
-import { pointFileRanges } from '../../bucket/rules/invalid-parts.ts';
 import type { InvalidatedPartition, Invalidation } from '../../bucket/rules/invalidation.ts';
 import { partitionPrefix } from '../../bucket/rules/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
@@ -18,6 +17,7 @@ import { disprovedBy, ofOtherHistories, wasLeft } from '../rules/restore/other-h
 import type { PlanDraft } from '../rules/restore/plan-draft.ts';
 import { highestEpochOf, listObjects, partitionsWithObjects } from './object-listings.ts';
 import type { RestoreRun } from './restore-run.ts';
+import { edgesOf, joinedFileRanges } from '../../bucket/rules/points/file-ranges.ts';
 
 export interface RestoreInvalidationsOrder extends PlanDraft {
   /** The intact points that the bucket had before this restore, oldest first. */
@@ -31,6 +31,7 @@ async function findRecordsInBucket(
   run: RestoreRun,
   { chosen, point: plan, oldPoints }: RestoreInvalidationsOrder,
 ): Promise<RecordsInBucket[]> {
+  const { budget } = run.ports.timers;
   const all = new Map<string, RecordsInBucket>();
   const recordsOf = ({ topicId, index }: InvalidatedPartition): RecordsInBucket => {
     const key = partitionKey({ topicId, index });
@@ -41,8 +42,10 @@ async function findRecordsInBucket(
   for (const saved of plan.partitions) recordsOf(saved).mayHaveObjects = saved.isTiered;
   // Points before the restored one may have topics that a user has deleted since. It is not the restore that loses those.
   for (const point of oldPoints.filter(({ timeMs }) => timeMs >= plan.timeMs))
-    for (const saved of point.partitions)
-      for (const range of pointFileRanges(saved)) recordsOf(saved).inPointFiles.push(range);
+    for (const saved of point.partitions) {
+      if (budget.isSpent()) await budget.nextSlice();
+      for (const range of joinedFileRanges(saved)) recordsOf(saved).inPointFiles.push(range);
+    }
   for (const partition of await partitionsWithObjects(run, chosen.clusterId))
     recordsOf(partition).mayHaveObjects = true;
   return [...all.values()];
@@ -72,8 +75,12 @@ export async function writeRestoreInvalidations(
         const known = knownByPartition.get(key) ?? [];
         const needsObjects = records.mayHaveObjects && (isReturn || lost.undone(known).length > 0);
         const prefix = partitionPrefix(chosen.clusterId, records.topicId, records.index);
-        const objects = needsObjects ? await listObjects(run, prefix, 0) : [];
-        const ranges = [...(savedByPartition.get(key) ?? []).flatMap(pointFileRanges), ...objects];
+        const edges = edgesOf([...own, ...known]);
+        const objects = needsObjects
+          ? (await listObjects(run, prefix, { from: 0, edges, withDamaged: true })).objects
+          : [];
+        const inFiles = (savedByPartition.get(key) ?? []).flatMap((saved) => joinedFileRanges(saved, edges));
+        const ranges = [...inFiles, ...objects];
         const log = lost.logOf(records);
         const disproved = disprovedBy(log, objects, known);
         for (const one of disproved) undone.set(one, log.startOffset);
@@ -98,6 +105,7 @@ export async function writeRestoreInvalidations(
     await findRecordsInBucket(run, order),
     () => requestsInFlight,
     async (records) => {
+      if (run.ports.timers.budget.isSpent()) await run.ports.timers.budget.nextSlice();
       const { topicId, index } = records;
       for (const invalidation of await invalidationsOf(records)) {
         const topic = names.get(topicId) ?? (await store.topicName(topicId, knownInvalidations));

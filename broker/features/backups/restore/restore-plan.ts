@@ -8,7 +8,6 @@
 // repeated starts from the plan of the interrupted one.
 
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
@@ -29,6 +28,9 @@ import { hasObjects } from '../rules/saved-log.ts';
 import { withLostMarkers, withNewestObjects } from './newest-objects.ts';
 import { writeRestoreInvalidations } from './restore-invalidations.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
+import { checkPointFiles } from '../../bucket/points/file-check.ts';
+import { pointFileKey } from '../../bucket/rules/point-key.ts';
 
 const listingsInFlight = 32;
 /** Two restores that have both given way pause for a random part of this time, so that they do not meet again. */
@@ -53,13 +55,14 @@ async function readPoint(store: PointStore, { point, points }: ChosenPoint): Pro
 async function findRecords(
   run: RestoreRun,
   store: PointStore,
-  partitions: readonly SavedPartition[],
+  partitions: readonly SavedLog[],
   {
     image,
     invalidations,
   }: { readonly image: MetadataImage; readonly invalidations: readonly ListedInvalidation[] },
 ): Promise<Map<string, FoundPartition>> {
-  const files = await store.listPointFiles();
+  run.step = () => 'checking the copies';
+  const { lastLost } = await checkPointFiles(store, partitions);
   const invalidationsByPartition = Map.groupBy(invalidations, partitionKey);
   const found = new Map<string, FoundPartition>();
   run.step = () => `checking the objects: ${found.size} of ${partitions.length} partitions`;
@@ -76,8 +79,10 @@ async function findRecords(
               invalidationsByPartition.get(partitionKey(saved)) ?? [],
             )
           : { saved, highestEpoch: -1, missing: [] };
-      const [key] = store.missingPointFiles(one.saved, files);
-      if (key !== undefined) throw damagedPointFile(key, nameIn(image, saved));
+      // A log that newer objects extend needs no point file.
+      const lost = one.saved.files.length > 0 ? lastLost.get(partitionKey(saved)) : undefined;
+      if (lost !== undefined)
+        throw damagedPointFile(pointFileKey(store.clusterId, saved, lost), nameIn(image, saved));
       found.set(partitionKey(saved), await withLostMarkers(run, store, one));
     },
   );

@@ -1,4 +1,4 @@
-// Tells where the bucket has the records of a `SavedPartition`, which is one partition in a restore point:
+// Tells where the bucket has the records of a `SavedLog`, which is one partition in a restore point:
 //
 //   startOffset                    filesOffset              endOffset
 //        |  objects of tiered storage   |    point files        |
@@ -7,13 +7,14 @@
 // the offsets 100 to 199, and the log begins epoch 6 at 150. Only the offsets 100 to 149 are valid.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { ObjectBlock } from '../../bucket/rules/object-format.ts';
-import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
+import type { SavedPartitionFile } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import type { JoinedObject } from './restore/joined-objects.ts';
 
 export interface ValidObject extends ValidOffsets {
-  readonly object: RemoteObject;
+  readonly object: JoinedObject;
 }
 
 /** Consecutive blocks of an object, with their position and length in bytes. */
@@ -26,13 +27,12 @@ export interface BlockRange {
 /** A range ends with the block that reaches this size. */
 const rangeBytes = 8 << 20;
 
-export const hasObjects = ({ startOffset, filesOffset }: SavedPartition): boolean =>
-  startOffset < filesOffset;
+export const hasObjects = ({ startOffset, filesOffset }: SavedLog): boolean => startOffset < filesOffset;
 
 /** The valid offsets of each object between `from` and `filesOffset`, sorted by the first one. */
 export function validPartsOf(
-  { epochs, filesOffset }: SavedPartition,
-  objects: readonly RemoteObject[],
+  { epochs, filesOffset }: SavedLog,
+  objects: readonly JoinedObject[],
   from: number,
 ): ValidObject[] {
   const parts = objects.flatMap((object) => {
@@ -49,11 +49,10 @@ export function validPartsOf(
  * The gap may have held the abort marker of their transaction, and the next commit marker would then make them visible.
  */
 export function firstWholeOffset(
-  saved: SavedPartition,
+  saved: SavedLog,
   objects: readonly ValidOffsets[],
-  hasFile: (file: SavedPartition['files'][number]) => boolean,
+  lastLost?: SavedPartitionFile,
 ): number {
-  const lastLost = saved.files.findLast((file) => !hasFile(file));
   if (lastLost !== undefined) return lastLost.endOffset;
   let first = saved.startOffset;
   let covered = saved.startOffset;

@@ -10,7 +10,6 @@ import type {
   FillPartitionsRequest,
   FillPartitionsResponse,
 } from '../../../../common/protocol/generated/fill-partitions.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import {
   isRestoring,
   restoredOffsetsOf,
@@ -22,6 +21,7 @@ import type { PartitionLeader } from '../../../host/replication/partition-leader
 import { RestoreError } from '../restore/restore-run.ts';
 import { type FillContext, FillInterrupted, type FillOrder, PartitionFill } from './partition-fill.ts';
 import { continued } from './topic-plan.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 
 interface FillJob {
   /** The next request repeats an `interrupted` job. A `failed` job fails the whole restore. */
@@ -55,12 +55,12 @@ export class FillJobs {
       return { errorCode: errorCode.NONE, partitions: [] };
     const planned = restoredOffsetsOf(image, restore.name);
     // The jobs that this request starts share one download of the point.
-    let inPoint: Promise<SavedPartition[]> | undefined;
+    let inPoint: Promise<SavedLog[]> | undefined;
     const led = topic.replicas
       .flatMap((replica) => replica?.leader ?? [])
       .map((leader) => {
         const offsets = planned[leader.partition]!;
-        const origin = async (): Promise<SavedPartition> => {
+        const origin = async (): Promise<SavedLog> => {
           inPoint ??= this.#partitionsIn(restore.plan!);
           const saved = (await inPoint).find(({ index }) => index === leader.partition)!;
           return this.#upTo(saved, offsets.endOffset);
@@ -83,7 +83,7 @@ export class FillJobs {
     return { errorCode: errorCode.NONE, partitions };
   }
 
-  async #partitionsIn({ pointKey, sourceTopicId }: TopicRestorePlan): Promise<SavedPartition[]> {
+  async #partitionsIn({ pointKey, sourceTopicId }: TopicRestorePlan): Promise<SavedLog[]> {
     const { store } = this.#context.bucket;
     const listed = (await store.list()).find(({ key }) => key === pointKey);
     const point = listed && (await store.read(listed));
@@ -92,7 +92,7 @@ export class FillJobs {
   }
 
   /** Returns the saved partition, extended by newer objects if the planned `endOffset` lies after its point. */
-  async #upTo(inPoint: SavedPartition, endOffset: number): Promise<SavedPartition> {
+  async #upTo(inPoint: SavedLog, endOffset: number): Promise<SavedLog> {
     const saved = inPoint.endOffset < endOffset ? await continued(this.#context.bucket, inPoint) : inPoint;
     if (saved.endOffset < endOffset)
       throw new RestoreError(`no object has offset ${saved.endOffset} any more`);

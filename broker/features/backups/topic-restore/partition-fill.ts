@@ -7,7 +7,6 @@
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import {
   batchBaseOffset,
   batchBytes,
@@ -26,6 +25,7 @@ import type { TieredStorage } from '../../tiering/tiered-storage.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import { fitOf, restoredBatch } from '../rules/topic-restore/restored-batches.ts';
 import { type BrokerBucket, type SavedRun, savedRuns } from './saved-records.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 
 export interface FillContext {
   readonly bucket: BrokerBucket;
@@ -40,7 +40,7 @@ export interface FillOrder {
   readonly leader: PartitionLeader;
   readonly offsets: RestoredOffsets;
   /** Loads the partition from the restore point. It is called only if records are left to copy. */
-  readonly origin: () => Promise<SavedPartition>;
+  readonly origin: () => Promise<SavedLog>;
 }
 
 /** The partition cannot be filled now. A later attempt continues. */

@@ -10,7 +10,6 @@ import type {
   DescribeSavedOffsetsRequest,
   DescribeSavedOffsetsResponse,
 } from '../../../../common/protocol/generated/describe-saved-offsets.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import {
   batchBytes,
   batchProducerEpoch,
@@ -27,6 +26,7 @@ import { offsetsTopicName } from '../../../host/coordinator/internal-topics.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import { savedRuns, type BrokerBucket } from './saved-records.ts';
 import { imageOf } from '../../bucket/rules/point-format.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 
 export type SavedOffsetsPage = Pick<DescribeSavedOffsetsResponse, 'nextCursor' | 'offsets'>;
 
@@ -80,7 +80,7 @@ class OffsetsReplay {
 
 async function offsetsIn(
   bucket: BrokerBucket,
-  log: SavedPartition,
+  log: SavedLog,
   topic: TopicImage,
 ): Promise<SavedOffsetsPage['offsets']> {
   const replay = new OffsetsReplay(topic, bucket.ports.compression);

@@ -1,14 +1,13 @@
 // Finds and reads the records of one partition of a restore point: first those in objects, then those in point files. Each download is verified.
 // All calls reject with ObjectStoreError while the bucket fails, and with RestoreError if records are missing or damaged.
 
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import { decodeTrailer, isIntactBlock } from '../../bucket/rules/object-format.ts';
 import { partitionPrefix } from '../../bucket/rules/object-key.ts';
 import { pointFileKey } from '../../bucket/rules/point-key.ts';
 import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
-import { listObjects } from '../restore/object-listings.ts';
+import { listObjects, objectsOf } from '../restore/object-listings.ts';
 import { RestoreError, type RestoreRun } from '../restore/restore-run.ts';
 import {
   type BlockRange,
@@ -18,6 +17,7 @@ import {
   validPartsOf,
 } from '../rules/saved-log.ts';
 import type { ObjectOutcomes } from '../rules/topic-restore/restored-batches.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 
 export interface SavedBucket extends Pick<RestoreRun, 'ports' | 'calls' | 'retry'> {
   readonly store: PointStore;
@@ -37,28 +37,36 @@ export interface SavedRun {
 
 const lost = (key: string): RestoreError => new RestoreError(`${key} is missing or damaged`);
 
-/** The objects with the records below `filesOffset`, sorted by their first valid offset. They may overlap, or leave gaps. */
-export async function validObjects(bucket: SavedBucket, saved: SavedPartition): Promise<ValidObject[]> {
+/** The joined objects with the records below `filesOffset`, sorted by their first valid offset. They may overlap, or leave gaps. */
+export async function validObjects(bucket: SavedBucket, saved: SavedLog): Promise<ValidObject[]> {
   if (!hasObjects(saved)) return [];
   const prefix = partitionPrefix(bucket.store.clusterId, saved.topicId, saved.index);
-  const listed = await listObjects(bucket, prefix, saved.startOffset);
-  // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
-  return validPartsOf(
-    saved,
-    listed.filter(({ isWhole }) => isWhole),
-    saved.startOffset,
-  );
+  const { objects } = await listObjects(bucket, prefix, { from: saved.startOffset, edges: [] });
+  return validPartsOf(saved, objects, saved.startOffset);
+}
+
+/** Yields the single objects of some entries of `validObjects`. Only those of one entry are in memory. */
+export async function* singleObjects(
+  bucket: SavedBucket,
+  saved: SavedLog,
+  entries: readonly ValidObject[],
+): AsyncGenerator<ValidObject> {
+  const prefix = partitionPrefix(bucket.store.clusterId, saved.topicId, saved.index);
+  for (const { object } of entries)
+    yield* validPartsOf(saved, await objectsOf(bucket, prefix, object), saved.startOffset);
 }
 
 /** The downloads that have the offsets from `from` to `end`, in order. The first one may begin earlier. */
 export async function* savedRuns(
   bucket: SavedBucket,
-  saved: SavedPartition,
+  saved: SavedLog,
   { from, end }: ValidOffsets,
 ): AsyncGenerator<SavedRun> {
   const { store } = bucket;
   let next = from;
-  for (const valid of next < saved.filesOffset ? await validObjects(bucket, saved) : []) {
+  const entries = from < saved.filesOffset ? await validObjects(bucket, saved) : [];
+  const needed = entries.filter((entry) => entry.end > from);
+  for await (const valid of singleObjects(bucket, saved, needed)) {
     if (valid.from > next || next >= end) break;
     if (valid.end <= next) continue;
     const { object } = valid;
@@ -68,7 +76,7 @@ export async function* savedRuns(
   }
   if (next < Math.min(end, saved.filesOffset))
     throw new RestoreError(`no object has offset ${next} any more`);
-  for (const file of saved.files.filter(({ endOffset }) => endOffset > next)) {
+  for (const file of saved.files.between(next)) {
     const download = async (): Promise<Uint8Array> => {
       const content = await store.readPointFile(saved, file);
       if (content === undefined) throw lost(pointFileKey(store.clusterId, saved, file));

@@ -2,7 +2,6 @@
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { configResourceType, configValuesOf } from '../../../core/metadata/configs.ts';
 import { listedCount, writableCount } from '../../../core/metadata/feature-records/fold.ts';
 import type { RestoredOffsets, TopicRestore } from '../../../core/metadata/feature-records/topic-restores.ts';
@@ -10,14 +9,15 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { targetReplicas } from '../../../core/metadata/partition-image.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
-import { imageOf } from '../../bucket/rules/point-format.ts';
-import { pointFileKey } from '../../bucket/rules/point-key.ts';
+import { imageOf, partitionKey } from '../../bucket/rules/point-format.ts';
 import { withNewestObjects } from '../restore/newest-objects.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import { firstWholeOffset } from '../rules/saved-log.ts';
 import type { PlannedRestore } from '../rules/topic-restore-steps.ts';
 import { chooseOrigin, newestPoint, restoredConfigs } from '../rules/topic-restore/topic-origin.ts';
 import { type BrokerBucket, validObjects } from './saved-records.ts';
+import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
+import { checkPointFiles } from '../../bucket/points/file-check.ts';
 
 export interface PlanningContext {
   readonly bucket: BrokerBucket;
@@ -68,7 +68,7 @@ export async function planTopicRestore(
 }
 
 /** Extends a tiered partition by the objects that were uploaded after its point. The start moves past lost and invalid objects. */
-export async function continued(bucket: BrokerBucket, inPoint: SavedPartition): Promise<SavedPartition> {
+export async function continued(bucket: BrokerBucket, inPoint: SavedLog): Promise<SavedLog> {
   if (!inPoint.isTiered) return inPoint;
   const { saved } = await withNewestObjects(bucket, bucket.store, inPoint);
   return { ...saved, startOffset: Math.max(saved.startOffset, inPoint.startOffset) };
@@ -81,18 +81,18 @@ export async function continued(bucket: BrokerBucket, inPoint: SavedPartition): 
  */
 async function findOffsets(
   bucket: BrokerBucket,
-  partitions: readonly SavedPartition[],
+  partitions: readonly SavedLog[],
   continues: boolean,
 ): Promise<RestoredOffsets[]> {
   const { store } = bucket;
-  const files = await store.listPointFiles();
+  const { lastLost } = await checkPointFiles(store, partitions, partitions[0]?.topicId);
   const found: RestoredOffsets[] = [];
-  const find = async (inPoint: SavedPartition): Promise<void> => {
+  const find = async (inPoint: SavedLog): Promise<void> => {
     const saved = continues ? await continued(bucket, inPoint) : inPoint;
     const startOffset = firstWholeOffset(
       saved,
       await validObjects(bucket, saved),
-      (file) => files.get(pointFileKey(store.clusterId, saved, file)) === file.bytes,
+      saved.files.length > 0 ? lastLost.get(partitionKey(saved)) : undefined,
     );
     const { endOffset, timeMs } = saved;
     found[saved.index] = { savedStartOffset: inPoint.startOffset, startOffset, endOffset, timeMs };

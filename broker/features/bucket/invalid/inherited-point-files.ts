@@ -5,7 +5,6 @@
 //   partition is downloaded to see whether retention has expired the records.
 
 import { batchBytes, batchHeader } from '../../../../common/protocol/record-batch.ts';
-import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { inheritanceOf, type KeepingRule } from '../rules/inheritance.ts';
 import type { ListedInvalidation } from '../rules/invalidation.ts';
@@ -18,10 +17,13 @@ import type { BrokerPorts } from '../../../ports.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
 import type { PointStore } from '../points/point-store.ts';
 import type { NewInvalidation } from './invalidation-store.ts';
-import { type PointFileRange, pointFileRanges, type PointWithContent } from '../rules/invalid-parts.ts';
+import type { PointWithContent } from '../rules/invalid-parts.ts';
+import type { SavedLog } from '../rules/points/saved-log-format.ts';
+import { edgesOf, joinedFileRanges } from '../rules/points/file-ranges.ts';
+import type { SavedPartitionFile } from '../../../../common/protocol/generated/record/saved-partition.ts';
 
 export interface InheritedPointFilesOptions {
-  readonly ports: Pick<BrokerPorts, 'clock'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'timers'>;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly points: PointStore;
 }
@@ -56,6 +58,7 @@ export class InheritedPointFiles {
     const { topics } = imageOf(inherited.point.metadata);
     const notes: NewInvalidation[] = [];
     for (const saved of inherited.point.partitions) {
+      if (ports.timers.budget.isSpent()) await ports.timers.budget.nextSlice();
       const { topicId, index } = saved;
       const rule = inheritanceOf(metadata.image(), topicId, index);
       if (rule === undefined || !keepsRecords(rule.reason)) continue;
@@ -64,13 +67,14 @@ export class InheritedPointFiles {
       const isPurged = storedTopic(metadata.image().topics, topicId) === undefined;
       // So only a purge, or the log start in the newest point, shows that records were removed.
       const start = isPurged ? Infinity : inNewest?.isLeftOut === false ? inNewest.startOffset : 0;
-      const removed = pointFileRanges(saved).filter(
-        (range) =>
-          range.pointFile.endOffset <= start &&
-          range.leaderEpoch < rule.endEpoch &&
-          !isNoted(range, known.get(partitionKey(saved)) ?? []),
+      const noted = known.get(partitionKey(saved)) ?? [];
+      const files = saved.files.between(-1, start);
+      const removed = joinedFileRanges({ ...saved, files }, edgesOf(noted)).filter(
+        (range) => range.leaderEpoch < rule.endEpoch && !isNoted(range, noted),
       );
-      if (removed.length === 0 || (await this.#isExpired(saved, removed.at(-1)!, rule, inNewest))) continue;
+      if (removed.length === 0) continue;
+      const last = files.finder()(removed.at(-1)!.endOffset - 1)!.file;
+      if (await this.#isExpired(saved, last, rule, inNewest)) continue;
       const topic = storedTopic(topics, topicId)!.name;
       notes.push({ ...removalNote(rule, removed), topicId, index, topic, sinceMs: ports.clock.wall() });
     }
@@ -78,16 +82,16 @@ export class InheritedPointFiles {
   }
 
   async #isExpired(
-    saved: SavedPartition,
-    { pointFile }: PointFileRange,
+    saved: SavedLog,
+    pointFile: SavedPartitionFile,
     { retention }: KeepingRule,
-    inNewest: SavedPartition | undefined,
+    inNewest: SavedLog | undefined,
   ): Promise<boolean> {
     const { ports, points } = this.#options;
     const key = pointFileKey(points.clusterId, saved, pointFile);
     if (this.#expired.has(key)) return true;
     const batches = await points.readPointFile(saved, pointFile);
-    const laterBytes = inNewest?.files.reduce((sum, { bytes }) => sum + bytes, 0) ?? 0;
+    const laterBytes = inNewest?.files.bytes ?? 0;
     const records = { maxTimestamp: batches === undefined ? -1 : maxTimestampOf(batches), laterBytes };
     if (hasUsedRetention(retention, records, ports.clock.wall(), 1)) this.#expired.add(key);
     return this.#expired.has(key);

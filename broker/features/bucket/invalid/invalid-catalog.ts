@@ -11,6 +11,7 @@ import type { PointStore } from '../points/point-store.ts';
 import { findInvalidObjects, type InvalidSearch, readPoints } from './invalid-objects.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
 import { type InvalidObject, type PointWithContent, withoutDestroyed } from '../rules/invalid-parts.ts';
+import { checkPointFiles } from '../points/file-check.ts';
 
 export interface NamedInvalidObject extends InvalidObject {
   readonly clusterId: string;
@@ -51,7 +52,7 @@ export async function invalidCatalog(
   const points = await readPoints(pointStore, await pointStore.list());
   let found = await findInvalidObjects({ ...sources, invalidations, points });
   if (found.some(({ stored }) => stored.kind === 'point-file'))
-    found = withoutDestroyed(found, await pointStore.listPointFiles());
+    found = withoutDestroyed(found, (await checkPointFiles(pointStore, [])).destroyed);
   const objects = found.map((one) => ({ ...one, clusterId, topic: names.get(one.invalidation.topicId)! }));
   return { objects, points };
 }

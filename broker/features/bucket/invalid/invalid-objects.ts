@@ -29,6 +29,7 @@ import {
 
 export interface InvalidSearch {
   readonly calls: BucketCalls;
+  readonly pointStore: PointStore;
   readonly clusterId: string;
   readonly retry: <T>(work: () => Promise<T>) => Promise<T>;
   readonly invalidations: readonly ListedInvalidation[];
@@ -71,7 +72,9 @@ async function invalidObjectsOf(
 /** The result is sorted by topic id, partition, leader epoch and offset. Rejects with ObjectStoreError. */
 export async function findInvalidObjects(search: InvalidSearch): Promise<InvalidObject[]> {
   const invalidationsByPartition = Map.groupBy(search.invalidations, partitionKey);
-  const found = invalidPointFiles(search.clusterId, search.points, invalidationsByPartition);
+  const found = await search.pointStore.inSlices(
+    invalidPointFiles(search.clusterId, search.points, invalidationsByPartition),
+  );
   const { mayHaveObjects = () => true } = search;
   await processInParallel(
     invalidationsByPartition.values().filter((invalidations) => invalidations.some(mayHaveObjects)),

@@ -27,7 +27,8 @@ import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import { decodeTrailer, isIntactBlock } from '../rules/object-format.ts';
 import type { RemoteObject } from '../rules/object-key.ts';
 import type { PointStore } from '../points/point-store.ts';
-import { type PointFileRange, pointFileRanges, type InvalidObject } from '../rules/invalid-parts.ts';
+import type { InvalidObject } from '../rules/invalid-parts.ts';
+import { type PointFileRange, rangesOfFile } from '../rules/points/file-ranges.ts';
 
 /**
  * A batch of data, never a transaction marker. The export must skip its records below `from` and from `end` on: they are
@@ -75,7 +76,8 @@ const isIn = ({ baseOffset, endOffset }: PointFileRange, batch: Uint8Array): boo
 /** Returns the ranges of the point files before the invalid records of `one`, in the restore point that has it. */
 function rangesBefore({ stored, from, invalidation }: InvalidObject): PointFileRange[] {
   if (stored.kind !== 'point-file' || invalidation.removed !== undefined) return [];
-  return pointFileRanges(stored.saved)
+  return [...stored.saved.files]
+    .flatMap((pointFile) => rangesOfFile(stored.saved, pointFile))
     .filter(({ baseOffset }) => baseOffset < from)
     .map((range) => ({ ...range, endOffset: Math.min(range.endOffset, from) }));
 }

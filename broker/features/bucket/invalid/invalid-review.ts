@@ -31,7 +31,7 @@ import {
 } from '../rules/review-plan.ts';
 
 export interface InvalidReviewOptions extends InheritedPointFilesOptions {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger' | 'timers'>;
   readonly config: () => BrokerConfig;
   readonly calls: BucketCalls;
   readonly invalidations: InvalidationStore;
@@ -98,24 +98,20 @@ export class InvalidReview {
    * `points` are all intact points, oldest first. Resolves to those that must stay for their invalid point files. Rejects
    * with ObjectStoreError.
    */
-  async run(
-    points: readonly PointWithContent[],
-    pointFiles: ReadonlyMap<string, number>,
-  ): Promise<ListedPoint[]> {
+  async run(points: readonly PointWithContent[], destroyed: ReadonlySet<string>): Promise<ListedPoint[]> {
     const { calls, ports } = this.#options;
     const listed = await this.#options.invalidations.list();
     for (const note of await this.#inherited.missingNotes(points, listed))
       listed.push(await this.#options.invalidations.write(note, this.#keepMs));
     const image = this.#options.metadata.image();
     const oldestMs = ports.clock.wall() - this.#keepMs;
-    for (const missed of missedInvalidations(points, listed, (one) =>
-      lossesBeforeTakeover(image, one, oldestMs),
-    ))
+    const search = missedInvalidations(points, listed, (one) => lossesBeforeTakeover(image, one, oldestMs));
+    for (const missed of await this.#options.points.inSlices(search))
       listed.push(
         await this.#options.invalidations.write({ ...missed, sinceMs: ports.clock.wall() }, this.#keepMs),
       );
     const invalidations = await this.#withPresentPeriod(listed);
-    const invalid = withoutDestroyed(await this.#findInvalid(invalidations, points), pointFiles);
+    const invalid = withoutDestroyed(await this.#findInvalid(invalidations, points), destroyed);
     this.#found = invalid;
     await this.#log(invalid.filter(deservesAlert), invalidations);
     const now = ports.clock.wall();
@@ -149,6 +145,7 @@ export class InvalidReview {
       !this.#withoutObjects.has(key) || untilMs <= beganMs;
     const invalid = await findInvalidObjects({
       calls,
+      pointStore: this.#options.points,
       clusterId,
       retry,
       invalidations,

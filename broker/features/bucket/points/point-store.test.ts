@@ -21,6 +21,7 @@ function download(arrivals: number[]): Promise<number | undefined> {
     // Without retries, the calls need neither timers nor random numbers.
     calls: new BucketCalls(bucket as ObjectStore, {} as never),
     crc32c,
+    budget: {} as never,
     random: {} as never,
     clusterId: 'cluster',
     retry: (work) => work(),

@@ -8,15 +8,18 @@
 // - A `ListedPoint` has only the facts that a listing gives, such as the id and the time. `read` downloads the content.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
-import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { ObjectStoreError, type ListedObject } from '../../../../common/port/object-store.ts';
 import type { Random } from '../../../../common/port/random.ts';
 import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
-import type {
-  SavedPartition,
-  SavedPartitionFile,
-} from '../../../../common/protocol/generated/record/saved-partition.ts';
+import type { SavedPartitionFile } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
-import { decodePoint, encodePoint, failedPartitionsOf, type RestorePoint } from '../rules/point-format.ts';
+import {
+  failedPartitionsOf,
+  type RestorePoint,
+  checksumBytes,
+  withMetadata,
+  writePoint,
+} from '../rules/point-format.ts';
 import {
   pointFilesPrefix,
   pointFileKey,
@@ -33,10 +36,16 @@ import type { RemoteObject } from '../rules/object-key.ts';
 import { type ListedTerm, parseTermKey } from '../rules/term.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import { downloadIntact } from '../intact-download.ts';
+import type { SavedLog } from '../rules/points/saved-log-format.ts';
+import type { Steps } from '../../../../common/protocol/steps/steps.ts';
+import type { TurnBudget } from '../../../../common/port/turn-budget.ts';
+import { downloadPoint } from './point-download.ts';
+import { sharedPages } from './shared-pages.ts';
 
 export interface PointStoreOptions {
   readonly calls: BucketCalls;
   readonly crc32c: Crc32c;
+  readonly budget: TurnBudget;
   readonly random: Pick<Random, 'uint32'>;
   readonly clusterId: string;
   /** Repeats a call that has failed. */
@@ -50,16 +59,20 @@ export interface WrittenPoint extends ListedPoint {
   readonly mayBeReplaced: boolean;
 }
 
-type PartitionName = Pick<SavedPartition, 'topicId' | 'index'>;
+type PartitionName = Pick<SavedLog, 'topicId' | 'index'>;
 
 /** Limits the memory for one download, because the bucket may have objects that no broker has written. */
 const objectBytesMax = 1 << 30;
 
 const pieceBytes = 1 << 20;
+/** One request for a point, or for an upload that is read back. */
+const largePieceBytes = 4 << 20;
+const keysPerStep = 100;
 
 export class PointStore {
   readonly clusterId: string;
   readonly #options: PointStoreOptions;
+  readonly #keep = sharedPages();
   /** The first subfolder of this process. Some servers never remove an empty folder, so a put does not draw its own. */
   #firstFolder: number | undefined;
   /** The keys that puts have used for the point files of the newest point. */
@@ -85,12 +98,40 @@ export class PointStore {
     };
   }
 
-  /** The sizes of all point files, by key. */
-  listPointFiles(): Promise<Map<string, number>> {
-    return this.#sizes(pointFilesPrefix(this.clusterId));
+  /** Runs long work on points within the budget. */
+  async inSlices<Result>(steps: Steps<Result>): Promise<Result> {
+    const { budget } = this.#options;
+    for (;;) {
+      if (budget.isSpent()) await budget.nextSlice();
+      const step = steps.next();
+      if (step.done === true) return step.value;
+    }
   }
 
-  #sizes(prefix: string, startAfter = prefix): Promise<Map<string, number>> {
+  /** Passes all point files to `visit`, or those of one topic, a few at a time. After a failed request, it begins again. */
+  async visitPointFiles(
+    visit: (objects: readonly ListedObject[]) => void | Promise<void>,
+    topicId?: string,
+  ): Promise<void> {
+    const { calls, retry, budget } = this.#options;
+    const prefix = pointFilesPrefix(this.clusterId) + (topicId === undefined ? '' : `${topicId}/`);
+    const failure = await retry(async () => {
+      for await (const { objects } of calls.pages({ prefix, startAfter: prefix }))
+        for (let at = 0; at < objects.length; at += keysPerStep) {
+          if (budget.isSpent()) await budget.nextSlice();
+          try {
+            await visit(objects.slice(at, at + keysPerStep));
+          } catch (error) {
+            // The requests of `visit` have had their own retries.
+            return { error };
+          }
+        }
+      return undefined;
+    });
+    if (failure !== undefined) throw failure.error;
+  }
+
+  #sizes(prefix: string, startAfter: string): Promise<Map<string, number>> {
     return this.#options.retry(async () => {
       const sizes = new Map<string, number>();
       for await (const { objects } of this.#options.calls.pages({ prefix, startAfter }))
@@ -99,19 +140,17 @@ export class PointStore {
     });
   }
 
-  /** Returns the keys of those point files of a partition that `listed` lacks, or has with another size. */
-  missingPointFiles(saved: SavedPartition, listed: ReadonlyMap<string, number>): string[] {
-    const keyOf = (pointFile: SavedPartitionFile): string => pointFileKey(this.clusterId, saved, pointFile);
-    return saved.files.filter((pointFile) => listed.get(keyOf(pointFile)) !== pointFile.bytes).map(keyOf);
-  }
-
   /**
    * Resolves to undefined if the point is missing or damaged. An intact point that this release cannot decode is an
    * error, because a newer release has written it.
    */
   async read({ key, bytes }: ListedPoint): Promise<RestorePoint | undefined> {
+    if (bytes <= checksumBytes || bytes > objectBytesMax) return undefined;
+    const get = (position: number, into: Uint8Array): Promise<boolean> => this.#get(key, position, into);
+    const order = { ...this.#options, bytes, pieceBytes: largePieceBytes, get, keep: this.#keep };
     try {
-      return await this.download(key, [0, bytes], (content) => decodePoint(content, this.#options.crc32c));
+      const point = await downloadIntact(key, () => downloadPoint(order));
+      return point && (await this.inSlices(withMetadata(point)));
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       throw new ObjectStoreError('other', `a newer release has written ${key}: ${error.message}`);
@@ -155,23 +194,27 @@ export class PointStore {
   ): Promise<T | undefined> {
     if (bytes === 0 || bytes > objectBytesMax) return undefined;
     const content = new Uint8Array(bytes);
-    const get = async (): Promise<boolean> => {
+    const { crc32c } = this.#options;
+    return downloadIntact<T | undefined>(key, async () => {
+      const exists = await this.#get(key, position, content);
+      if (!exists) return { kind: 'done', value: undefined };
+      const value = decode(content);
+      if (value !== undefined) return { kind: 'done', value };
+      return { kind: 'wrong-bytes', checksum: crc32c(content, 0, bytes) };
+    });
+  }
+
+  /** Resolves to false if the range is missing. */
+  #get(key: string, position: number, into: Uint8Array): Promise<boolean> {
+    return this.#options.retry(async () => {
       try {
-        await this.#options.calls.get(key, position, content);
+        await this.#options.calls.get(key, position, into);
         return true;
       } catch (error) {
         if (error instanceof ObjectStoreError && (error.code === 'not-found' || error.code === 'short'))
           return false;
         throw error;
       }
-    };
-    const { retry, crc32c } = this.#options;
-    return downloadIntact<T | undefined>(key, async () => {
-      const exists = await retry(get);
-      if (!exists) return { kind: 'done', value: undefined };
-      const value = decode(content);
-      if (value !== undefined) return { kind: 'done', value };
-      return { kind: 'wrong-bytes', checksum: crc32c(content, 0, bytes) };
     });
   }
 
@@ -193,14 +236,16 @@ export class PointStore {
   }
 
   async write(id: string, point: RestorePoint): Promise<WrittenPoint> {
-    const content = encodePoint(point, this.#options.crc32c);
+    const { parts, ...sum } = await this.inSlices(writePoint(point, this.#options.crc32c));
+    // No release could read it, and it would replace the points that can be read.
+    if (sum.bytes > objectBytesMax)
+      throw new ObjectStoreError('other', 'the restore point names too many copies; tier the largest topics');
     const failedPartitions = failedPartitionsOf(point).length;
     const key = pointKey(this.clusterId, { id, timeMs: point.timeMs, failedPartitions });
-    const sum = this.#sum([content]);
     let mayBeReplaced = false;
     const onUnanswered = (): void => void (mayBeReplaced ||= !this.#options.checksChecksums());
-    await this.#options.retry(() => this.#put(key, [content], sum, onUnanswered));
-    return { ...parsePointKey(this.clusterId, key, content.length)!, mayBeReplaced };
+    await this.#options.retry(() => this.#put(key, parts, sum, onUnanswered));
+    return { ...parsePointKey(this.clusterId, key, sum.bytes)!, mayBeReplaced };
   }
 
   /** Writes the first point of a new owner, such as the plan of a restore. If a late put may replace it, it moves to the next number. */
@@ -214,13 +259,17 @@ export class PointStore {
     return written;
   }
 
-  writePointFile(
+  /** Uploads nothing if the file `earlier` has the same place and content. */
+  async writePointFile(
     partition: PartitionName,
     place: Omit<SavedPartitionFile, 'bytes' | 'crc'>,
     parts: readonly Uint8Array[],
+    earlier: SavedPartitionFile | undefined,
   ): Promise<SavedPartitionFile> {
     const { retry, checksChecksums } = this.#options;
     const plain = { ...place, ...this.#sum(parts) };
+    const fields = ['baseOffset', 'endOffset', 'leaderEpoch', 'bytes', 'crc'] as const;
+    if (earlier !== undefined && fields.every((name) => earlier[name] === plain[name])) return earlier;
     return retry(async () => {
       const pointFile = checksChecksums() ? plain : this.#withUnusedKey(partition, plain);
       await this.#put(pointFileKey(this.clusterId, partition, pointFile), parts, pointFile);
@@ -264,9 +313,14 @@ export class PointStore {
       throw error;
     }
     if (checksChecksums()) return;
-    const stored = new Uint8Array(bytes);
-    await calls.get(key, 0, stored);
-    if (crc32c(stored, 0, bytes) !== crc)
+    const buffer = new Uint8Array(Math.min(bytes, largePieceBytes));
+    let stored = 0;
+    for (let at = 0; at < bytes; at += buffer.length) {
+      const piece = buffer.subarray(0, bytes - at);
+      await calls.get(key, at, piece);
+      stored = joinCrc32c(stored, crc32c(piece, 0, piece.length), piece.length);
+    }
+    if (stored !== crc)
       throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
   }
 

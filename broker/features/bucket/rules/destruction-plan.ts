@@ -4,7 +4,7 @@
 import type { DestroyKeptRecordsRequest } from '../../../../common/protocol/generated/destroy-kept-records.ts';
 import type { BucketEntry } from './invalid-entries.ts';
 import type { InvalidObject, PointWithContent } from './invalid-parts.ts';
-import { pointFileKey } from './point-key.ts';
+import { NamedFiles } from './points/named-files.ts';
 
 export interface PointsInBucket {
   readonly clusterId: string;
@@ -35,12 +35,13 @@ function neededPointFiles(
   for (const one of points) {
     const needsAll = one === points.at(-1) || one.listed.key === plan;
     if (!needsAll && one !== last) continue;
-    for (const saved of one.point.partitions.filter((partition) => partition.topicId === topicId))
-      for (const pointFile of saved.files) {
-        const key = pointFileKey(clusterId, saved, pointFile);
-        const first = Math.max(pointFile.baseOffset, saved.startOffset);
-        if (needsAll || keptByKey.get(key)?.some(({ from }) => from <= first) !== true) needed.add(key);
-      }
+    const named = new NamedFiles(clusterId, one.point.partitions);
+    for (const [key, kept] of keptByKey) {
+      const found = named.find(key);
+      if (found === undefined) continue;
+      const first = Math.max(found.file.baseOffset, found.saved.startOffset);
+      if (needsAll || !kept.some(({ from }) => from <= first)) needed.add(key);
+    }
   }
   return needed;
 }

@@ -6,10 +6,7 @@
 // For example, an object has the offsets 100 to 199. A mirror moves the log start to 120, and an unclean election ends the epoch at
 // 180. The object then has two parts that are kept: the *head* from 100 to 119, and the invalid records from 180 to 199.
 
-import type {
-  SavedPartition,
-  SavedPartitionFile,
-} from '../../../../common/protocol/generated/record/saved-partition.ts';
+import type { SavedPartitionFile } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { KeepingReason } from '../../../core/removal/reasons.ts';
 import {
   headNoteOf,
@@ -21,15 +18,13 @@ import {
 import type { RemoteObject } from './object-key.ts';
 import { partitionKey, type RestorePoint } from './point-format.ts';
 import { pointFileKey, type ListedPoint } from './point-key.ts';
+import type { SavedLog } from './points/saved-log-format.ts';
+import { edgesOf, joinedFileRanges, rangesOfFile } from './points/file-ranges.ts';
+import type { Steps } from '../../../../common/protocol/steps/steps.ts';
 
 export interface PointWithContent {
   readonly listed: ListedPoint;
   readonly point: RestorePoint;
-}
-
-/** The records of one leader epoch in a point file. */
-export interface PointFileRange extends EpochRange {
-  readonly pointFile: SavedPartitionFile;
 }
 
 /** The invalid records of one leader epoch in an object or a point file. */
@@ -48,26 +43,8 @@ export interface InvalidObject {
         readonly kind: 'point-file';
         readonly pointFile: SavedPartitionFile;
         readonly point: ListedPoint;
-        readonly saved: SavedPartition;
+        readonly saved: SavedLog;
       };
-}
-
-/**
- * Splits the point files of a partition by leader epoch. Records below the log start offset were deleted, and are left out.
- */
-export function pointFileRanges({ files, epochs, startOffset }: SavedPartition): PointFileRange[] {
-  return files.flatMap((pointFile) => {
-    const first = Math.max(pointFile.baseOffset, startOffset);
-    const starts = epochs
-      .map((start) => start.startOffset)
-      .filter((at) => first < at && at < pointFile.endOffset);
-    return [first, ...starts].map((baseOffset, at) => ({
-      pointFile,
-      baseOffset,
-      endOffset: starts[at] ?? pointFile.endOffset,
-      leaderEpoch: epochs.findLast((start) => start.startOffset <= baseOffset)?.epoch ?? 0,
-    }));
-  });
 }
 
 function invalidPart(
@@ -115,32 +92,41 @@ export const isHead = ({ stored, end }: InvalidObject): boolean =>
   stored.kind === 'object' && end < stored.object.endOffset;
 
 /** `points` are sorted, oldest first. */
-export function invalidPointFiles(
+export function* invalidPointFiles(
   clusterId: string,
   points: readonly PointWithContent[],
   invalidationsByPartition: ReadonlyMap<string, readonly ListedInvalidation[]>,
-): InvalidObject[] {
+): Steps<InvalidObject[]> {
   const found = new Map<string, InvalidObject>();
   for (const { listed, point } of points)
     for (const saved of point.partitions) {
       const invalidations = invalidationsByPartition.get(partitionKey(saved));
       if (invalidations === undefined) continue;
-      for (const range of pointFileRanges(saved)) {
-        const part = invalidPart(range, invalidations);
-        if (part === undefined) continue;
-        const key = pointFileKey(clusterId, saved, range.pointFile);
-        const stored = { kind: 'point-file', pointFile: range.pointFile, point: listed, saved } as const;
-        found.set(`${key} ${range.leaderEpoch}`, { ...part, key, stored });
+      const invalid = joinedFileRanges(saved, edgesOf(invalidations)).filter(
+        (range) => invalidationOf(range, invalidations) !== undefined,
+      );
+      yield;
+      if (invalid.length === 0) continue;
+      for (const pointFile of saved.files.between(invalid[0]!.baseOffset)) {
+        if (pointFile.baseOffset >= invalid.at(-1)!.endOffset) break;
+        for (const range of rangesOfFile(saved, pointFile)) {
+          const part = invalidPart(range, invalidations);
+          if (part === undefined) continue;
+          const key = pointFileKey(clusterId, saved, pointFile);
+          const stored = { kind: 'point-file', pointFile, point: listed, saved } as const;
+          found.set(`${key} ${range.leaderEpoch}`, { ...part, key, stored });
+        }
+        yield;
       }
     }
   return [...found.values()];
 }
 
 /**
- * `caudal kept destroy` replaces a point file by an empty object, so that it differs from a lost one. `pointFiles` has the sizes of
- * all point files, by key.
+ * `caudal kept destroy` replaces a point file by an empty object, so that it differs from a lost one. `destroyed` has the
+ * keys of these objects.
  */
 export const withoutDestroyed = (
   found: readonly InvalidObject[],
-  pointFiles: ReadonlyMap<string, number>,
-): InvalidObject[] => found.filter(({ key }) => pointFiles.get(key) !== 0);
+  destroyed: ReadonlySet<string>,
+): InvalidObject[] => found.filter(({ key }) => !destroyed.has(key));

@@ -19,9 +19,11 @@ import { restoreStateOf } from '../../../core/metadata/feature-records/restore-s
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { bucketLimits } from '../../../limits.ts';
-import { pointFileRanges, type InvalidObject, isHead, type PointWithContent } from './invalid-parts.ts';
+import { type InvalidObject, isHead, type PointWithContent } from './invalid-parts.ts';
 import { partitionKey, imageOf } from './point-format.ts';
 import type { ListedPoint } from './point-key.ts';
+import { edgesOf, joinedFileRanges } from './points/file-ranges.ts';
+import type { Steps } from '../../../../common/protocol/steps/steps.ts';
 
 export interface ReviewPlan {
   /** No period keeps any record of these any more. */
@@ -90,11 +92,11 @@ export function lossesBeforeTakeover(
  * them. A point contradicts a file if a later leader epoch of its log begins before the records of the file end.
  * If the start of the log has passed the file, only `lossesOf` tells that its records may be lost.
  */
-export function missedInvalidations(
+export function* missedInvalidations(
   points: readonly PointWithContent[],
   listed: readonly ListedInvalidation[],
   lossesOf: (partition: InvalidatedPartition) => readonly PossibleLoss[],
-): MissedInvalidation[] {
+): Steps<MissedInvalidation[]> {
   const newest = points.at(-1)!.point;
   const invalidationsByPartition = Map.groupBy(listed, partitionKey);
   const olderByPartition = Map.groupBy(
@@ -108,7 +110,7 @@ export function missedInvalidations(
     const known = invalidationsByPartition.get(partitionKey(saved)) ?? [];
     const ofLosses = unnotedInvalidations(lossesOf(saved), saved, known);
     const missing = (olderByPartition.get(partitionKey(saved)) ?? [])
-      .flatMap(pointFileRanges)
+      .flatMap((older) => joinedFileRanges(older, edgesOf([...known, ...ofLosses])))
       .filter((range) => invalidationOf(range, known) === undefined)
       .flatMap(
         (range) => ofLosses.find((one) => affects(one, range)) ?? overlapInvalidation(range, saved) ?? [],
@@ -119,6 +121,7 @@ export function missedInvalidations(
       const topic = storedTopic(image.topics, topicId)!.name;
       found.push({ ...invalidation, topicId, index, topic });
     }
+    yield;
   }
   return found;
 }

@@ -1,6 +1,5 @@
 /** The simulated bucket as the model sees it: which records its objects have, and which of them a request deletes. */
 import { parseObjectKey, type RemoteObject } from '../../../../broker/features/bucket/rules/object-key.ts';
-import { decodePoint } from '../../../../broker/features/bucket/rules/point-format.ts';
 import {
   pointFileKey,
   type ListedPoint,
@@ -11,6 +10,7 @@ import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import type { Prng } from '../../../../common/base/prng.ts';
 import type { SimBucket } from '../../world/sim-bucket.ts';
 import type { SimWorld } from '../../world/sim-world.ts';
+import { decodePoint } from '../../world/plain-point.ts';
 
 export interface PlacedObject extends RemoteObject {
   readonly topicId: TopicId;

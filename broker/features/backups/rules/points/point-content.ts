@@ -7,10 +7,6 @@
 //
 // For example, step 1 saves that a group is at offset 500. The log had reached 500 by then, so step 3 saves at least that much.
 
-import {
-  type SavedPartition,
-  savedPartition,
-} from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import { closes, firstLeaderEpochOf, startOffsetOf } from '../../../../core/metadata/feature-records/fold.ts';
 import { schemasTopicName } from '../../../../core/metadata/feature-records/schemas-topic.ts';
 import { imageRecords, type MetadataImage } from '../../../../core/metadata/image.ts';
@@ -19,6 +15,7 @@ import { partitionKey, type RestorePoint } from '../../../bucket/rules/point-for
 import { withoutTopicRestores } from '../../../bucket/rules/saved-topics.ts';
 import { isAboutCluster } from '../restored-metadata.ts';
 import { withoutMirrorSecret } from '../restored-mirrors.ts';
+import { type SavedLog, savedLog } from '../../../bucket/rules/points/saved-log-format.ts';
 
 /** A partition that the point must save. */
 export interface WantedPartition {
@@ -65,9 +62,9 @@ const savedRecordsOf = (image: MetadataImage): RestorePoint['metadata'] =>
  * The entry of a partition that was never saved. It counts as failed, because its `timeMs` of 0 is older than that of the point. It is
  * marked as tiered, so that a restore looks for objects that continue it.
  */
-function nothingSaved({ topic, topicId, index }: WantedPartition): SavedPartition {
+function nothingSaved({ topic, topicId, index }: WantedPartition): SavedLog {
   const start = startOffsetOf(topic, index);
-  return savedPartition({
+  return savedLog({
     topicId,
     index,
     isTiered: true,
@@ -82,12 +79,12 @@ export function surveyedPoint(
   image: MetadataImage,
   timeMs: number,
   ofGroups: readonly WantedPartition[],
-  saved: ReadonlyMap<string, SavedPartition>,
+  saved: ReadonlyMap<string, SavedLog>,
 ): RestorePoint {
   const surveyed = new Set(ofGroups.map(partitionKey));
   // A topic of groups that was created after step 1 is saved as empty, because its offsets could be ahead of the saved records.
   // It gets the `timeMs` of the point, so it does not count as failed.
-  const contentOf = (one: WantedPartition): SavedPartition =>
+  const contentOf = (one: WantedPartition): SavedLog =>
     isOfGroups(one) && !surveyed.has(partitionKey(one))
       ? { ...nothingSaved(one), isTiered: false, timeMs }
       : (saved.get(partitionKey(one)) ?? nothingSaved(one));

@@ -7,16 +7,17 @@ import {
 } from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import { pointFileKey, pointId } from '../../../bucket/rules/point-key.ts';
 import { pruningOf } from './point-pruning.ts';
+import { savedLog } from '../../../bucket/rules/points/saved-log-format.ts';
 
 const fileOf = (number: number): ReturnType<typeof savedPartitionFile> =>
-  savedPartitionFile({ pointId: pointId('', number) });
+  savedPartitionFile({ pointId: pointId('', number), baseOffset: number - 1, endOffset: number });
 const keyOf = (number: number): string => pointFileKey('cluster', savedPartition(), fileOf(number));
 const all = [[1], [2], [1, 3]].map((files, at) => {
   const number = at + 1;
   const facts = { id: pointId('', number), timeMs: number, failedPartitions: 0 };
   return {
     listed: { ...facts, key: String(number), number, bytes: 1, generation: 0 },
-    point: { timeMs: number, metadata: [], partitions: [savedPartition({ files: files.map(fileOf) })] },
+    point: { timeMs: number, metadata: [], partitions: [savedLog({ files: files.map(fileOf) })] },
   };
 });
 const points = all.map(({ listed }) => listed);
@@ -28,8 +29,8 @@ for (const [title, unread, unreadBefore, pointKeys, files] of [
 ] as const)
   test(title, () => {
     const intact = all.filter(({ listed }) => listed.key !== unread);
-    const listing = { clusterId: 'cluster', points, intact, fileKeys: [1, 2, 3, 4].map(keyOf) };
+    const listing = { clusterId: 'cluster', points, intact };
     const pruning = pruningOf(listing, points.slice(-1), new Set([unreadBefore]));
     assert.deepEqual(pruning.pointKeys, pointKeys);
-    assert.deepEqual([...pruning.fileKeys], files.map(keyOf));
+    assert.deepEqual([1, 2, 3, 4].map(keyOf).filter(pruning.isNeedless), files.map(keyOf));
   });

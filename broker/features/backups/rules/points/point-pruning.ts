@@ -8,14 +8,10 @@ import { isRunning, topicRestoresIn } from '../../../../core/metadata/feature-re
 import type { MetadataImage } from '../../../../core/metadata/image.ts';
 import { storedTopics } from '../../../../core/metadata/topics.ts';
 import type { RestorePoint } from '../../../bucket/rules/point-format.ts';
-import {
-  type ListedPoint,
-  pointFileKey,
-  pointsToKeep,
-  writerOfPointFile,
-} from '../../../bucket/rules/point-key.ts';
+import { type ListedPoint, pointsToKeep, writerOfPointFile } from '../../../bucket/rules/point-key.ts';
 import { inheritedAfter } from '../../../bucket/rules/point-writer.ts';
 import { lastPointsOfTopics, type PointTopics } from '../../../bucket/rules/saved-topics.ts';
+import { NamedFiles } from '../../../bucket/rules/points/named-files.ts';
 
 export interface PointListing {
   readonly clusterId: string;
@@ -23,13 +19,13 @@ export interface PointListing {
   readonly points: readonly ListedPoint[];
   /** Those that could be read, in the same order. */
   readonly intact: readonly { readonly listed: ListedPoint; readonly point: RestorePoint }[];
-  readonly fileKeys: readonly string[];
 }
 
 export interface PointPruning {
-  /** The points and the point files to delete. */
+  /** The points to delete. */
   readonly pointKeys: readonly string[];
-  readonly fileKeys: ReadonlySet<string>;
+  /** True for the key of a point file to delete. It is false for the files that later points write. */
+  readonly isNeedless: (key: string) => boolean;
   /** The points that could not be read. The next pruning gets them as `unreadBefore`. */
   readonly unreadKeys: ReadonlySet<string>;
 }
@@ -98,7 +94,7 @@ export function neededForTopics(
 }
 
 export function pruningOf(
-  { clusterId, points, intact, fileKeys }: PointListing,
+  { clusterId, points, intact }: PointListing,
   needed: readonly ListedPoint[],
   unreadBefore: ReadonlySet<string>,
 ): PointPruning {
@@ -111,19 +107,16 @@ export function pruningOf(
   const lastUnreadId = unread.findLast((listed) => kept.has(listed))?.id ?? '';
   const mayGo = (writer: string | undefined): boolean =>
     writer !== undefined && lastUnreadId < writer && writer < newest.listed.id;
-  const needless = new Set(fileKeys.filter((key) => mayGo(writerOfPointFile(key))));
-  const keysIn = ({ partitions }: RestorePoint): string[] =>
-    partitions.flatMap((saved) => saved.files.map((file) => pointFileKey(clusterId, saved, file)));
-  for (const { point } of intact.filter(({ listed }) => kept.has(listed)))
-    for (const key of keysIn(point)) needless.delete(key);
   assert(kept.has(newest.listed), 'the newest restore point is never deleted');
-  assert(
-    !keysIn(newest.point).some((key) => needless.has(key)),
-    'no file of the newest restore point is deleted',
-  );
+  // The newest point comes first, because it names most files.
+  const users = intact
+    .filter(({ listed }) => kept.has(listed))
+    .map(({ point }) => new NamedFiles(clusterId, point.partitions))
+    .reverse();
   return {
     pointKeys: points.filter((point) => !kept.has(point)).map(({ key }) => key),
-    fileKeys: needless,
+    isNeedless: (key) =>
+      users.every((named) => named.find(key) === undefined) && mayGo(writerOfPointFile(key)),
     unreadKeys: new Set(unread.map(({ key }) => key)),
   };
 }

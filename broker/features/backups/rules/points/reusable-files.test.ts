@@ -29,3 +29,22 @@ for (const [title, changes, expected] of [
       expected,
     );
   });
+
+test('the files of a slow log have at least 4 MiB on average, and merging at most doubles the uploads', () => {
+  for (const bytesPerPoint of [1.1, 2.5, 3.9, 9].map((mib) => Math.round(mib * 2 ** 20))) {
+    let files: ReturnType<typeof reusableFiles> = [];
+    let uploaded = 0;
+    const total = 300 * bytesPerPoint;
+    // Each offset has one byte.
+    for (let end = bytesPerPoint; end <= total; end += bytesPerPoint) {
+      files = reusableFiles(savedPartition({ files }), { ...idle, from: 0, highWatermark: end });
+      for (let baseOffset = files.at(-1)?.endOffset ?? 0; baseOffset < end; baseOffset += large.bytes) {
+        const bytes = Math.min(large.bytes, end - baseOffset);
+        files.push({ ...large, baseOffset, endOffset: baseOffset + bytes, bytes });
+        uploaded += bytes;
+      }
+    }
+    assert.ok(total / files.length >= 4 << 20, `${files.length} files for ${total} bytes`);
+    assert.ok(uploaded <= 2.1 * total, `${uploaded / total} uploads of each byte`);
+  }
+});

@@ -3,11 +3,17 @@
 // Within one leader epoch, an offset always has the same record. So a file is still right if the log has its last offset in the same
 // epoch, and was not compacted since. For example, two files of epoch 3 have the offsets 0 to 99 and 100 to 199. If an unclean election
 // has begun epoch 4 at 150, only the first one is used again.
+//
+// After a compaction, the leader reads the log again, and ends its files where the earlier ones ended. A file that
+// comes out unchanged needs no upload.
 
 import type {
   SavedPartition,
   SavedPartitionFile,
 } from '../../../../../common/protocol/generated/record/saved-partition.ts';
+import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../../../common/protocol/record-batch.ts';
+import { firstEndingAfter } from '../../../bucket/rules/points/file-list.ts';
+import { isPlaceholder, shownFilesMin } from './file-outline.ts';
 
 export interface LogToSave {
   /** The first offset that the point files must have. */
@@ -18,8 +24,25 @@ export interface LogToSave {
   readonly epochBefore: (offset: number) => number;
 }
 
-/** A last file below this size is rewritten together with the new records. Otherwise a slow log would get one small file for each point. */
-const smallFileBytes = 1 << 20;
+/** A new file ends with the read that reaches this size. */
+export const fileBytes: number = 8 << 20;
+/** Files below this size are merged. */
+export const smallFileBytes: number = fileBytes / 2;
+/** A last file below this size is rewritten with each new record. */
+const tinyFileBytes = 1 << 20;
+
+/**
+ * Leaves out the last files that are written again together with the new records. Otherwise a slow log would get one
+ * file for each point. Small files wait until they fill a whole one, so a record is merged about once.
+ */
+function withoutSmallEnd(files: SavedPartitionFile[]): SavedPartitionFile[] {
+  // A controller of release 0.3.0 shows all files, and one point must not upload the whole log.
+  const small = files
+    .slice(files.findLastIndex(({ bytes }) => bytes >= smallFileBytes) + 1)
+    .slice(-shownFilesMin);
+  if (small.reduce((sum, { bytes }) => sum + bytes, 0) >= fileBytes) return files.slice(0, -small.length);
+  return files.at(-1)!.bytes < tinyFileBytes ? files.slice(0, -1) : files;
+}
 
 export function reusableFiles(previous: SavedPartition | undefined, log: LogToSave): SavedPartitionFile[] {
   if (previous === undefined || previous.cleanedOffset !== log.cleanedOffset) return [];
@@ -31,6 +54,34 @@ export function reusableFiles(previous: SavedPartition | undefined, log: LogToSa
   );
   const last = files[lastAt];
   if (last === undefined) return [];
-  const isRewritten = last.endOffset < log.highWatermark && last.bytes < smallFileBytes;
-  return files.slice(0, isRewritten ? lastAt : lastAt + 1);
+  const right = files.slice(0, lastAt + 1);
+  return last.endOffset < log.highWatermark ? withoutSmallEnd(right) : right;
+}
+
+/** The files that a compaction may have changed. */
+export const filesBeforeCompaction = (
+  previous: SavedPartition | undefined,
+  cleanedOffset: number,
+): SavedPartitionFile[] =>
+  previous === undefined || previous.cleanedOffset === cleanedOffset
+    ? []
+    : previous.files.filter((file) => !isPlaceholder(file));
+
+/**
+ * Returns the position in `batches` at which a new file ends because one of `earlier` ended there, or undefined. The new
+ * file has the size and the end offset of `written` before these batches.
+ */
+export function earlierEndIn(
+  batches: Uint8Array,
+  written: Pick<SavedPartitionFile, 'bytes' | 'endOffset'>,
+  earlier: readonly SavedPartitionFile[],
+): number | undefined {
+  let { endOffset } = written;
+  for (let at = 0; at < batches.length; at += batchBytes(batches, at)) {
+    const earlierEnd = earlier[firstEndingAfter(earlier, endOffset - 1)]?.endOffset;
+    if (earlierEnd === undefined) return undefined;
+    if (written.bytes + at >= smallFileBytes && earlierEnd <= batchBaseOffset(batches, at)) return at;
+    endOffset = batchLastOffset(batches, at) + 1;
+  }
+  return undefined;
 }

@@ -4,6 +4,8 @@
 import type { SavedPartitionFile } from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import type { ObjectFacts } from '../../../bucket/rules/object-key.ts';
 import { inSubfolder } from '../../../bucket/rules/point-key.ts';
+import { PointFileList } from '../../../bucket/rules/points/file-list.ts';
+import { mapInSteps, type Steps } from '../../../../../common/protocol/steps/steps.ts';
 
 /** A variant delays the upload time of an object, which retention uses for records without a timestamp. So it stays small. */
 const firstVariantsMax = 60_000;
@@ -19,11 +21,17 @@ export const objectVariant = (object: ObjectFacts, variant: number): ObjectFacts
 export const pointFileVariant = (file: SavedPartitionFile, variant: number): SavedPartitionFile =>
   inSubfolder({ ...file, pointId: file.pointId.split('/').at(-1)! }, variant);
 
-/** Returns the point file that has this variant of the key of `file`. */
-export const pointFileAt = (file: SavedPartitionFile, key: string): SavedPartitionFile => ({
-  ...file,
-  pointId: /^[^/]+\/copies\/[^/]+\/\d+\/(.+)-\d+-\d+-\w+$/.exec(key)![1]!,
-});
+export function* withVariants(files: PointFileList, variants: Uint32Array): Steps<PointFileList> {
+  let at = 0;
+  const pages = yield* mapInSteps(files.byPage(), (page) =>
+    PointFileList.of(page.map((file) => pointFileVariant(file, variants[at++]!))),
+  );
+  return PointFileList.concat(pages);
+}
+
+/** The variant in the key of a point file. It is 0 for a key without a subfolder. */
+export const variantOf = (key: string): number =>
+  Number(/^[^/]+\/copies\/[^/]+\/\d+\/(\d+)\//.exec(key)?.[1] ?? 0);
 
 /** Removes the subfolder of a point file, or the upload time of an object. All variants of a key have the same result. */
 export const withoutVariant = (key: string): string =>

@@ -1,13 +1,13 @@
 // Decides which partitions a restored broker downloads, and in which order.
 
 import type { BrokerId } from '../../../../../common/base/brand.ts';
-import type { SavedPartition } from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import { awaitsDownload, restoreStateOf } from '../../../../core/metadata/feature-records/restore-state.ts';
 import type { MetadataImage } from '../../../../core/metadata/image.ts';
 import { storedTopic } from '../../../../core/metadata/topics.ts';
 import { clusterPrefix } from '../../../bucket/rules/object-key.ts';
 import type { RestorePoint } from '../../../bucket/rules/point-format.ts';
 import { hasObjects } from '../saved-log.ts';
+import type { SavedLog } from '../../../bucket/rules/points/saved-log-format.ts';
 
 /** True for a clone without a bucket: its plan is a restore point of its origin. */
 export function readsFromOrigin(image: MetadataImage): boolean {
@@ -29,11 +29,7 @@ export function planFromOrigin(point: RestorePoint, image: MetadataImage): Resto
 }
 
 /** The partitions whose replica on this broker is still in the bucket. */
-export const awaitedPartitions = (
-  plan: RestorePoint,
-  image: MetadataImage,
-  nodeId: BrokerId,
-): SavedPartition[] =>
+export const awaitedPartitions = (plan: RestorePoint, image: MetadataImage, nodeId: BrokerId): SavedLog[] =>
   plan.partitions.filter(({ topicId, index }) => {
     const partition = storedTopic(image.topics, topicId)?.partitions[index];
     return partition !== undefined && awaitsDownload(partition, nodeId);

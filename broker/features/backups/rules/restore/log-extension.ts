@@ -9,7 +9,6 @@
 // tells which other objects belong to the log, because its leader knew the latest history.
 
 import type { EpochStart } from '../../../../../common/base/leader-epochs.ts';
-import type { SavedPartition } from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import { leaderEpochJump } from '../../../../core/metadata/feature-records/restore-state.ts';
 import {
   affects,
@@ -29,16 +28,20 @@ import {
 } from '../../../bucket/rules/object-runs.ts';
 import { type ValidOffsets, validOffsets } from '../../../bucket/rules/valid-offsets.ts';
 import { disprovedBy, endsWithin, ofOtherHistories } from './other-histories.ts';
+import type { SavedLog } from '../../../bucket/rules/points/saved-log-format.ts';
+import { PointFileList } from '../../../bucket/rules/points/file-list.ts';
+import { edgesOf } from '../../../bucket/rules/points/file-ranges.ts';
+import type { JoinedObject } from './joined-objects.ts';
 
 /** The content of the bucket for one partition. */
 export interface PartitionListing {
-  /** Without those whose size is wrong. */
-  readonly objects: readonly RemoteObject[];
+  /** Without those whose size is wrong. They may be joined, except at `comparedOffsets`. */
+  readonly objects: readonly JoinedObject[];
   readonly invalidations: readonly Invalidation[];
 }
 
 export interface FoundPartition {
-  readonly saved: SavedPartition;
+  readonly saved: SavedLog;
   /** The object with the last offset of the log. Missing if a point file has that offset. */
   readonly lastObject?: RemoteObject | undefined;
   /** The highest leader epoch of all objects, valid or not. -1 if there is no object. */
@@ -50,11 +53,29 @@ export interface FoundPartition {
   readonly missing: readonly ValidOffsets[];
 }
 
+/** The offsets with which the rules of this file compare single objects. */
+export const comparedOffsets = (saved: SavedLog, invalidations: readonly Invalidation[]): number[] => [
+  saved.startOffset,
+  saved.endOffset,
+  ...saved.epochs.map(({ startOffset }) => startOffset),
+  ...edgesOf(invalidations),
+];
+
+/** The joined entries of older epochs that reach into the first epoch of a trailer. `extendedTo` needs their single objects. */
+export function entriesToSplit(
+  objects: readonly JoinedObject[],
+  inTrailer: readonly EpochStart[],
+): JoinedObject[] {
+  const overlaps = overlapsOfFirstEpoch(objects, inTrailer);
+  return objects.filter(
+    (entry) =>
+      entry.joinedCount !== undefined &&
+      overlaps.some((one) => affects(one, entry) && entry.baseOffset < one.offset),
+  );
+}
+
 /** The objects that may extend the log, newest first. */
-export function newerObjects(
-  saved: SavedPartition,
-  { objects, invalidations }: PartitionListing,
-): RemoteObject[] {
+export function newerObjects(saved: SavedLog, { objects, invalidations }: PartitionListing): JoinedObject[] {
   const lastEpoch = saved.epochs.at(-1)?.epoch ?? -1;
   const newer = objects
     .filter(({ leaderEpoch, endOffset }) => leaderEpoch >= lastEpoch && endOffset > saved.endOffset)
@@ -74,7 +95,7 @@ const generationOfEpoch = (epoch: number): number => Math.floor(epoch / leaderEp
  * Returns invalidations for the later restored clusters that have uploaded their own records at offsets of `saved`. The bucket may lack
  * them, because each restore deletes the invalidations of the records that it brings back.
  */
-function ofRivalClusters(saved: SavedPartition, objects: readonly RemoteObject[]): Invalidation[] {
+function ofRivalClusters(saved: SavedLog, objects: readonly RemoteObject[]): Invalidation[] {
   if (lastRecordEpoch(saved) < 0) return [];
   const generation = generationOfEpoch(saved.epochs.at(-1)!.epoch);
   const rivals = objects.filter(
@@ -97,7 +118,7 @@ function ofRivalClusters(saved: SavedPartition, objects: readonly RemoteObject[]
  * invalidations of its restore then decide.
  */
 export function isOfOtherHistory(
-  saved: SavedPartition,
+  saved: SavedLog,
   object: RemoteObject,
   epochs: readonly EpochStart[],
   { objects, invalidations }: PartitionListing,
@@ -140,11 +161,11 @@ function withoutInvalid(
 
 /** Returns the log up to the end of `newest`, whose trailer has the epochs `inTrailer`. Undefined if that makes the log no longer. */
 export function extendedTo(
-  saved: SavedPartition,
+  saved: SavedLog,
   newest: RemoteObject,
   inTrailer: readonly EpochStart[],
   { objects, invalidations }: PartitionListing,
-): SavedPartition | undefined {
+): SavedLog | undefined {
   // The trailer cannot confirm records after its own object. The caller has passed over their objects, for example as damaged.
   const usable = objects.filter(
     ({ endOffset, leaderEpoch }) => leaderEpoch < newest.leaderEpoch || endOffset <= newest.endOffset,
@@ -164,13 +185,20 @@ export function extendedTo(
   });
   const end = runsOf(usable, epochs, startOffset).at(-1)?.end ?? 0;
   if (end <= saved.endOffset) return undefined;
-  return { ...saved, startOffset, filesOffset: end, endOffset: end, epochs: [...epochs], files: [] };
+  return {
+    ...saved,
+    startOffset,
+    filesOffset: end,
+    endOffset: end,
+    epochs: [...epochs],
+    files: new PointFileList(),
+  };
 }
 
 /** Skips the objects that a deletion has left before a gap. They are inherited, so the new cluster keeps them. */
 function startAfterPassed(
-  saved: SavedPartition,
-  inPoint: SavedPartition,
+  saved: SavedLog,
+  inPoint: SavedLog,
   { objects, invalidations }: PartitionListing,
 ): number {
   const { startOffset: from, filesOffset: end, epochs } = saved;
@@ -183,8 +211,8 @@ function startAfterPassed(
 
 /** Moves the start of `saved` to its first usable object, and finds the gaps from the start that it had in the point. */
 export function coverageOf(
-  saved: SavedPartition,
-  inPoint: SavedPartition,
+  saved: SavedLog,
+  inPoint: SavedLog,
   listing: PartitionListing,
 ): Omit<FoundPartition, 'highestEpoch'> {
   const { objects } = listing;

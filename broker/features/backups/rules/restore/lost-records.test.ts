@@ -1,11 +1,11 @@
 /** The invalidations of a restore, for a log that ends at offset 500 in leader epoch 3. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { savedPartition } from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import { partitionKey } from '../../../bucket/rules/point-format.ts';
 import { LostRecords } from './lost-records.ts';
+import { savedLog } from '../../../bucket/rules/points/saved-log-format.ts';
 
-const old = savedPartition({ endOffset: 500, epochs: [{ epoch: 3, startOffset: 0 }] });
+const old = savedLog({ endOffset: 500, epochs: [{ epoch: 3, startOffset: 0 }] });
 const nothing = { topicId: old.topicId, index: 0, inPointFiles: [], mayHaveObjects: false };
 const tail = { firstEpoch: 0, endEpoch: 100_003, offset: 500 };
 const missed = { firstEpoch: 4, endEpoch: 100_003, offset: 0 };

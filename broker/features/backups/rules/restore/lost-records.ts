@@ -10,7 +10,6 @@
 
 import { assert } from '../../../../../common/base/assert.ts';
 import type { TopicId } from '../../../../../common/base/brand.ts';
-import type { SavedPartition } from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import { startOffsetOf } from '../../../../core/metadata/feature-records/fold.ts';
 import { purged, removalsIn } from '../../../../core/metadata/feature-records/removals.ts';
 import {
@@ -31,6 +30,7 @@ import {
 } from '../../../bucket/rules/invalidation.ts';
 import { imageOf, partitionKey, type RestorePoint } from '../../../bucket/rules/point-format.ts';
 import type { PlanDraft } from './plan-draft.ts';
+import type { SavedLog } from '../../../bucket/rules/points/saved-log-format.ts';
 
 /** The records that the bucket has of one partition. */
 export interface RecordsInBucket extends InvalidatedPartition {
@@ -47,7 +47,7 @@ export type PartitionFate =
 
 export class LostRecords {
   readonly #image: MetadataImage;
-  readonly #restored: ReadonlyMap<string, SavedPartition>;
+  readonly #restored: ReadonlyMap<string, SavedLog>;
   readonly #found: PlanDraft['found'];
   readonly #firstEpoch: number;
 
@@ -94,7 +94,7 @@ export class LostRecords {
   }
 
   /** The new log of a restored partition. */
-  logOf(partition: InvalidatedPartition): SavedPartition {
+  logOf(partition: InvalidatedPartition): SavedLog {
     return this.#restored.get(partitionKey(partition))!;
   }
 

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EpochStart } from '../../../../../common/base/leader-epochs.ts';
-import { savedPartition } from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import type { RemoteObject } from '../../../bucket/rules/object-key.ts';
 import { extendedTo } from './log-extension.ts';
 import { ofOtherHistories, wasLeft } from './other-histories.ts';
+import { savedLog } from '../../../bucket/rules/points/saved-log-format.ts';
 
 const log = { startOffset: 300, endOffset: 500, epochs: [{ epoch: 3, startOffset: 300 }] };
 const ranges = [
@@ -47,7 +47,7 @@ test('a restore that is repeated from its plan is a return only if the interrupt
 });
 
 test('an object of another history is kept, and not served, if a trailer has forgotten its offsets', () => {
-  const saved = savedPartition({ endOffset: 250, epochs: [{ epoch: 3, startOffset: 0 }] });
+  const saved = savedLog({ endOffset: 250, epochs: [{ epoch: 3, startOffset: 0 }] });
   const objects = ranges as RemoteObject[];
   const longer = extendedTo(saved, objects[1]!, log.epochs as EpochStart[], { objects, invalidations: [] })!;
   assert.deepEqual([longer.startOffset, longer.epochs], [0, saved.epochs]);
@@ -71,7 +71,7 @@ for (const [title, others, start] of [
       ([leaderEpoch, baseOffset, endOffset]) => ({ leaderEpoch, baseOffset, endOffset }) as RemoteObject,
     );
     const listing = { objects, invalidations: [needed] };
-    const longer = extendedTo(savedPartition({}), objects[0]!, log.epochs as EpochStart[], listing)!;
+    const longer = extendedTo(savedLog({}), objects[0]!, log.epochs as EpochStart[], listing)!;
     assert.deepEqual([longer.startOffset, longer.epochs[0]!.startOffset], [start, start]);
   });
 
@@ -81,10 +81,7 @@ test('a log does not start with the valid part of a kept object if a gap follows
     { leaderEpoch: 3, baseOffset: 400, endOffset: 500 },
   ] as RemoteObject[];
   const listing = { objects, invalidations: [{ ...needed, offset: 300 }] };
-  assert.equal(
-    extendedTo(savedPartition({}), objects[1]!, log.epochs as EpochStart[], listing)!.startOffset,
-    300,
-  );
+  assert.equal(extendedTo(savedLog({}), objects[1]!, log.epochs as EpochStart[], listing)!.startOffset, 300);
 });
 
 test('a log starts after offsets that two unmarked forgotten epochs claim', () => {
@@ -94,14 +91,11 @@ test('a log starts after offsets that two unmarked forgotten epochs claim', () =
     { leaderEpoch: 3, baseOffset: 200, endOffset: 500 },
   ] as RemoteObject[];
   const listing = { objects, invalidations: [] };
-  assert.equal(
-    extendedTo(savedPartition({}), objects[2]!, log.epochs as EpochStart[], listing)!.startOffset,
-    200,
-  );
+  assert.equal(extendedTo(savedLog({}), objects[2]!, log.epochs as EpochStart[], listing)!.startOffset, 200);
 });
 
 test('a cluster that contradicts the point does not fill a gap after it', () => {
-  const saved = savedPartition({ endOffset: 200, epochs: [{ epoch: 0, startOffset: 0 }] });
+  const saved = savedLog({ endOffset: 200, epochs: [{ epoch: 0, startOffset: 0 }] });
   const objects = [
     { leaderEpoch: 100_001, baseOffset: 100, endOffset: 300 },
     { leaderEpoch: 200_001, baseOffset: 300, endOffset: 500 },

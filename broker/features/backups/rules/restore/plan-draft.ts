@@ -4,7 +4,6 @@
 // called a *jump*. For example, a log ends at offset 500 in epoch 3. After the first restore, it continues at 500 in epoch 100,003.
 // If the same point is restored a second time, it continues in epoch 200,003.
 
-import type { SavedPartition } from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import type { PossibleLoss } from '../../../../../common/protocol/history/possible-losses.ts';
 import type { ConfigCache } from '../../../../core/config/config-cache.ts';
 import { leaderEpochJump, producerIdJump } from '../../../../core/metadata/feature-records/restore-state.ts';
@@ -26,6 +25,8 @@ import { isAboutCluster, withJumps } from '../restored-metadata.ts';
 import { withMirrorsPaused } from '../restored-mirrors.ts';
 import { firstWholeOffset } from '../saved-log.ts';
 import type { FoundPartition } from './log-extension.ts';
+import type { SavedLog } from '../../../bucket/rules/points/saved-log-format.ts';
+import { PointFileList } from '../../../bucket/rules/points/file-list.ts';
 
 export interface ChosenPoint {
   readonly clusterId: string;
@@ -77,19 +78,19 @@ interface DraftContext {
   readonly claim: number;
 }
 
-export const nameIn = ({ topics }: MetadataImage, { topicId, index }: SavedPartition): string =>
+export const nameIn = ({ topics }: MetadataImage, { topicId, index }: SavedLog): string =>
   `${storedTopic(topics, topicId)!.name}-${index}`;
 
 /**
  * Removes the point files of a partition, for `--empty-topic`. Its records in objects stay, and the offsets of the removed
  * point files then count as missing.
  */
-export const emptied = (saved: SavedPartition): SavedPartition => ({
+export const emptied = (saved: SavedLog): SavedLog => ({
   ...saved,
   isLeftOut: true,
   startOffset: saved.startOffset < saved.filesOffset ? saved.startOffset : saved.endOffset,
   filesOffset: saved.endOffset,
-  files: [],
+  files: new PointFileList(),
 });
 
 export function draftOf(
@@ -146,11 +147,11 @@ export const hasRivalPlan = (plan: ListedPoint, points: readonly ListedPoint[]):
 export function withArrivedObjects(
   draft: PlanDraft,
   image: MetadataImage,
-  arrivedOf: (saved: SavedPartition) => readonly ValidOffsets[],
+  arrivedOf: (saved: SavedLog) => readonly ValidOffsets[],
 ): PlanDraft {
   const missing = [...draft.missing];
   const partitions = draft.point.partitions.map((saved) => {
-    const startOffset = firstWholeOffset(saved, arrivedOf(saved), () => true);
+    const startOffset = firstWholeOffset(saved, arrivedOf(saved));
     if (startOffset > saved.startOffset)
       missing.push({ partition: nameIn(image, saved), from: saved.startOffset, end: startOffset });
     return { ...saved, startOffset };
