@@ -33,6 +33,7 @@ import { shareGroups } from './rows/share.ts';
 import { start } from './rows/start.ts';
 import { tls } from './rows/tls.ts';
 import { volumeRows } from './volumes/rows.ts';
+import { manyCopies } from './points/many-copies.ts';
 
 export const experiments: readonly Experiment[] = [
   latency,
@@ -59,6 +60,7 @@ export const experiments: readonly Experiment[] = [
   replacedBroker,
   bucketReaders,
   restore,
+  manyCopies,
   shareGroups,
   performanceLevels,
   oldClients,

@@ -120,6 +120,7 @@ if (isLongForm) {
     [18, 22, 23, 24, 76, 77, 97, 98, 99, 101, 102, 103, 104, 111, 113, 121, 122, 123],
   );
   testRows('clusters', [31, 34, 36, 38, 39, 80, 94, 95, 96, 112], withoutJava);
+  testRows('many copies', [133]);
   testRows('three and six brokers', [120]);
   testRows('the bucket', [89, 90, 115], skip || (await skipWithoutGarage()));
 }
