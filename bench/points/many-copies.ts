@@ -32,11 +32,13 @@ interface WatchedBroker extends AsyncDisposable {
 async function startWatched(order: Omit<WatchOrder, 'listener'>): Promise<WatchedBroker> {
   const port = await reservePort();
   const listener = `127.0.0.1:${port}`;
+  const orderFile = `${order.dataDir}.json`;
+  writeFileSync(orderFile, JSON.stringify({ ...order, listener }));
   const logFile = `${order.dataDir}.log`;
   const log = openSync(logFile, 'w');
   const env = { UV_THREADPOOL_SIZE: '12', MALLOC_ARENA_MAX: '2', AWS_EC2_METADATA_DISABLED: 'true' };
   const child = adopt(
-    fork(`${import.meta.dirname}/watched-broker.ts`, {
+    fork(`${import.meta.dirname}/watched-broker.ts`, [orderFile], {
       execArgv,
       env,
       stdio: ['ignore', 'pipe', log, 'ipc'],
@@ -46,13 +48,14 @@ async function startWatched(order: Omit<WatchOrder, 'listener'>): Promise<Watche
   const ended = once(child, 'exit').then(async () =>
     assert.fail(`the broker has ended: ${await tailOf(logFile)}`),
   );
-  child.send({ ...order, listener });
-  await Promise.race([once(child.stdout!, 'data'), ended]);
+  // The first output is the line that says that the broker is ready.
+  await Promise.race([child.stdout![Symbol.asyncIterator]().next(), ended]);
   return {
     port,
     async figures() {
-      child.send('report');
-      return (await Promise.race([once(child, 'message'), ended]))[0] as WatchedFigures;
+      const report = Promise.withResolvers<WatchedFigures>();
+      child.once('message', report.resolve).send('report');
+      return Promise.race([report.promise, ended]);
     },
     async takePoint() {
       const client = ownClient(listener);

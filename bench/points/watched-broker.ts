@@ -2,7 +2,7 @@
  * The broker process of `many-copies.ts`. It runs the source, and reports its figures after each message.
  * It computes the bodies of the generated copies itself, because 2 million requests would take most of an hour.
  */
-import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 // The code that a broker loads late. From the source, that would be the longest turn.
 import '../../test/sim/world/sim-broker.ts';
@@ -57,7 +57,8 @@ function watch(): void {
   });
 }
 
-const [{ dataDir, listener, settings, partitions }] = (await once(process, 'message')) as [WatchOrder];
+const order = JSON.parse(readFileSync(process.argv[2]!, 'utf8')) as WatchOrder;
+const { dataDir, listener, settings, partitions } = order;
 generateCopies(partitions);
 watch();
 await runBroker({

@@ -231,7 +231,10 @@ export class PointDriver {
   ): Promise<void> {
     const { store, review, ports, config, catalog, metadata } = this.#options;
     const last = points.at(-1)!;
-    const intact = [...(await readPoints(store, points.slice(0, -1))), { listed: last, point: newest }];
+    const intact = [
+      ...(await readPoints(store, points.slice(0, -1), newest)),
+      { listed: last, point: newest },
+    ];
     const listing = { clusterId: store.clusterId, points, intact };
     const needed = [
       ...neededForCluster(listing, this.#state.plan, config(), ports.clock.wall()),

@@ -83,7 +83,7 @@ export class OwnerWatch {
     const { clusterId, points } = this.#cluster;
     const { configs } = this.#order;
     for (const listed of points.toReversed()) {
-      const point = await this.#run.pointsOf(clusterId).read(listed);
+      const point = await this.#run.pointsOf(clusterId).readPartly(listed);
       if (point === undefined) continue;
       const pointIntervalMs = configs.brokerConfig(imageOf(point.metadata)).caudalRemoteIntervalMs;
       return { writer: writerOf(listed, point), pointIntervalMs };

@@ -144,7 +144,7 @@ export async function writePlan(run: RestoreRun, draft: PlanDraft): Promise<Rest
   }
   run.step = () => 'noting the records that the restore leaves out';
   const unusedEpochRecords = await run.whileAlive(clusterId, writer.heartbeatMs, async () => {
-    const oldPoints = (await readPoints(store, chosen.points)).map((one) => one.point);
+    const oldPoints = (await readPoints(store, chosen.points, point)).map((one) => one.point);
     return writeRestoreInvalidations(run, { ...draft, oldPoints });
   });
   return { ...draft, listed, unusedEpochRecords };

@@ -49,8 +49,6 @@ export class RestoreRun {
   /** True once `hold` is called. Its warnings replace the reports of progress. */
   #isHeld = false;
   readonly #progress: RunProgress;
-  /** The points that one store reads share their memory. */
-  readonly #stores = new Map<string, PointStore>();
 
   private constructor(
     { ports, patienceMs }: Pick<RestoreOptions, 'ports' | 'patienceMs'>,
@@ -169,8 +167,6 @@ export class RestoreRun {
     const retry = <T>(work: () => Promise<T>): Promise<T> => this.retry(work);
     const { crc32c, random } = ports;
     const options = { calls, crc32c, random, budget: ports.timers.budget, clusterId, retry };
-    const store = this.#stores.get(clusterId) ?? new PointStore({ ...options, checksChecksums: () => false });
-    this.#stores.set(clusterId, store);
-    return store;
+    return new PointStore({ ...options, checksChecksums: () => false });
   }
 }

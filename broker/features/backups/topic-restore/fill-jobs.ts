@@ -86,7 +86,7 @@ export class FillJobs {
   async #partitionsIn({ pointKey, sourceTopicId }: TopicRestorePlan): Promise<SavedLog[]> {
     const { store } = this.#context.bucket;
     const listed = (await store.list()).find(({ key }) => key === pointKey);
-    const point = listed && (await store.read(listed));
+    const point = listed && (await store.readPartly(listed, sourceTopicId));
     if (point === undefined) throw new RestoreError(`the restore point ${pointKey} is missing or damaged`);
     return point.partitions.filter(({ topicId }) => topicId === sourceTopicId);
   }

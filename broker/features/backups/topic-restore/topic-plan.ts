@@ -35,7 +35,7 @@ export async function planTopicRestore(
   const choice = chooseOrigin(await catalog.named(order.source), order);
   if (choice.kind === 'refused') throw new RestoreError(choice.problem);
   const { listed, topicId: originId } = choice.origin;
-  const point = await bucket.store.read(listed);
+  const point = await bucket.store.readPartly(listed, originId);
   if (point === undefined) throw new RestoreError(`the restore point ${listed.key} is missing or damaged`);
   const savedImage = imageOf(point.metadata);
   const origin = storedTopic(savedImage.topics, originId)!;

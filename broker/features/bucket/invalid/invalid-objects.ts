@@ -15,7 +15,7 @@
 
 import type { ListedInvalidation } from '../rules/invalidation.ts';
 import { partitionPrefix } from '../rules/object-key.ts';
-import { partitionKey } from '../rules/point-format.ts';
+import { partitionKey, type RestorePoint } from '../rules/point-format.ts';
 import type { ListedPoint } from '../rules/point-key.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
@@ -26,6 +26,7 @@ import {
   invalidPartsOf,
   invalidPointFiles,
 } from '../rules/invalid-parts.ts';
+import { sharedPages } from '../rules/points/shared-pages.ts';
 
 export interface InvalidSearch {
   readonly calls: BucketCalls;
@@ -43,14 +44,16 @@ export interface InvalidSearch {
 
 const listingsInFlight = 16;
 
-/** Downloads the points, and leaves out the damaged ones. */
+/** Downloads the points, and leaves out the damaged ones. They share their lists of files with each other and with `inMemory`. */
 export async function readPoints(
   store: PointStore,
   points: readonly ListedPoint[],
+  inMemory?: RestorePoint,
 ): Promise<PointWithContent[]> {
+  const keep = await store.inSlices(sharedPages(inMemory?.partitions ?? []));
   const intact: PointWithContent[] = [];
   for (const listed of points) {
-    const point = await store.read(listed);
+    const point = await store.read(listed, keep);
     if (point !== undefined) intact.push({ listed, point });
   }
   return intact;

@@ -27,7 +27,7 @@ export class PointCatalog {
   async topicsOf(points: readonly ListedPoint[]): Promise<PointTopics[]> {
     const found: PointTopics[] = [];
     for (const listed of points) {
-      const point = this.#topics.has(listed.key) ? undefined : await this.#store.read(listed);
+      const point = this.#topics.has(listed.key) ? undefined : await this.#store.readPartly(listed);
       if (point !== undefined) this.remember(listed, point);
       found.push({ listed, topics: this.#topics.get(listed.key) ?? [] });
     }

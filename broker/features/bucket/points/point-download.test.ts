@@ -12,7 +12,7 @@ import { atOnce } from '../../../../common/protocol/steps/steps.ts';
 import { encodePoint, type PlainPoint } from '../../../../test/sim/world/plain-point.ts';
 import { type RestorePoint, withMetadata, writePoint } from '../rules/point-format.ts';
 import { downloadPoint } from './point-download.ts';
-import { sharedPages } from './shared-pages.ts';
+import { sharedPages } from '../rules/points/shared-pages.ts';
 
 function pointWith(from: number, end: number): PlainPoint {
   const files = Array.from({ length: end }, (_, at) =>
@@ -27,7 +27,7 @@ function pointWith(from: number, end: number): PlainPoint {
   };
 }
 
-const keep = sharedPages();
+const keep = atOnce(sharedPages([]));
 
 async function read(stored: Uint8Array, pieceBytes: number): Promise<RestorePoint | undefined> {
   const get = async (position: number, into: Uint8Array): Promise<boolean> => {

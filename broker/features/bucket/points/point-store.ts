@@ -36,11 +36,10 @@ import type { RemoteObject } from '../rules/object-key.ts';
 import { type ListedTerm, parseTermKey } from '../rules/term.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import { downloadIntact } from '../intact-download.ts';
-import type { SavedLog } from '../rules/points/saved-log-format.ts';
+import { type SavedLog, copyOfPage, type KeepPage } from '../rules/points/saved-log-format.ts';
 import type { Steps } from '../../../../common/protocol/steps/steps.ts';
 import type { TurnBudget } from '../../../../common/port/turn-budget.ts';
 import { downloadPoint } from './point-download.ts';
-import { sharedPages } from './shared-pages.ts';
 
 export interface PointStoreOptions {
   readonly calls: BucketCalls;
@@ -72,7 +71,6 @@ const keysPerStep = 100;
 export class PointStore {
   readonly clusterId: string;
   readonly #options: PointStoreOptions;
-  readonly #keep = sharedPages();
   /** The first subfolder of this process. Some servers never remove an empty folder, so a put does not draw its own. */
   #firstFolder: number | undefined;
   /** The keys that puts have used for the point files of the newest point. */
@@ -144,10 +142,10 @@ export class PointStore {
    * Resolves to undefined if the point is missing or damaged. An intact point that this release cannot decode is an
    * error, because a newer release has written it.
    */
-  async read({ key, bytes }: ListedPoint): Promise<RestorePoint | undefined> {
+  async read({ key, bytes }: ListedPoint, keep: KeepPage = copyOfPage): Promise<RestorePoint | undefined> {
     if (bytes <= checksumBytes || bytes > objectBytesMax) return undefined;
     const get = (position: number, into: Uint8Array): Promise<boolean> => this.#get(key, position, into);
-    const order = { ...this.#options, bytes, pieceBytes: largePieceBytes, get, keep: this.#keep };
+    const order = { ...this.#options, bytes, pieceBytes: largePieceBytes, get, keep };
     try {
       const point = await downloadIntact(key, () => downloadPoint(order));
       return point && (await this.inSlices(withMetadata(point)));
@@ -155,6 +153,11 @@ export class PointStore {
       if (!(error instanceof ProtocolError)) throw error;
       throw new ObjectStoreError('other', `a newer release has written ${key}: ${error.message}`);
     }
+  }
+
+  /** Like `read`, but only the partitions of `topicId` have their files. Without it, none has. */
+  readPartly(listed: ListedPoint, topicId?: string): Promise<RestorePoint | undefined> {
+    return this.read(listed, (page, id) => (id === topicId ? copyOfPage(page) : undefined));
   }
 
   /** Resolves to undefined if the point file is missing or damaged. */

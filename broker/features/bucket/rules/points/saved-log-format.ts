@@ -18,10 +18,10 @@ export interface SavedLog extends Omit<SavedPartition, 'files'> {
   readonly files: PointFileList;
 }
 
-/** Returns an equal page that is no view of the input. */
-export type KeepPage = (page: FilePage) => FilePage;
+/** Returns an equal page that is no view of the input, or undefined to leave out the files of the topic. */
+export type KeepPage = (page: FilePage, topicId: string) => FilePage | undefined;
 
-export const copyOfPage: KeepPage = (page) => ({ ...page, encoded: new Uint8Array(page.encoded) });
+export const copyOfPage = (page: FilePage): FilePage => ({ ...page, encoded: new Uint8Array(page.encoded) });
 
 export const savedLog = (fields: Partial<SavedPartition> = {}): SavedLog => ({
   ...savedPartition(fields),
@@ -68,18 +68,19 @@ export function writeSavedLog(writer: Writer, saved: SavedLog, writePage: (bytes
 /** Throws ProtocolError. */
 export function* readSavedLog(input: PieceReader, keep: KeepPage = copyOfPage): Steps<SavedLog> {
   const withoutFiles = new Writer(256);
-  withoutFiles.raw(yield* input.read(bytesBeforeFiles));
+  const before = yield* input.read(bytesBeforeFiles);
+  const topicId = new Reader(before).uuid();
+  withoutFiles.raw(before);
   withoutFiles.compactArrayLength(0);
   const pages: FilePage[] = [];
   // `compactArrayLength` would compare the count with the size of one piece.
-  for (
-    let left = yield* input.read((reader) => reader.uvarint() - 1);
-    left > 0;
-    left -= pages.at(-1)!.count
-  ) {
-    pages.push(
-      keep(yield* input.read((reader) => readFilePage(reader, left, pages.at(-1)?.endOffset ?? -1))),
-    );
+  let left = yield* input.read((reader) => reader.uvarint() - 1);
+  for (let offset = -1; left > 0; ) {
+    const page = yield* input.read((reader) => readFilePage(reader, left, offset));
+    left -= page.count;
+    offset = page.endOffset;
+    const kept = keep(page, topicId);
+    if (kept !== undefined) pages.push(kept);
     yield;
   }
   withoutFiles.raw(yield* input.read(bytesAfterFiles));
