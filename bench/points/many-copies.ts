@@ -4,6 +4,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { takeRestorePoint } from '../../client/admin/restore-points.ts';
 import { Prng } from '../../common/base/prng.ts';
 import { systemTimers } from '../../common/os/timers.ts';
@@ -11,7 +12,6 @@ import { agedStartOffset, ageNewestPoint } from '../../test/sim/world/aged-point
 import { SimBucket } from '../../test/sim/world/sim-bucket.ts';
 import { ownClient } from '../../test/support/own-client.ts';
 import { AdminClient } from '../admin-client.ts';
-import { until } from '../bench-bucket.ts';
 import type { Experiment, Measure } from '../experiment.ts';
 import { serveBucket } from './served-bucket.ts';
 import type { WatchedFigures, WatchOrder } from './watched-broker.ts';
@@ -20,6 +20,7 @@ import { adopt, tailOf, stopChild, temporaryFolder, removeFolder } from '../../t
 
 const topic = 'orders';
 const copiesPerPartition = 2_000;
+const pruningMsMax = 1_800_000;
 /** The heap of a broker with a memory limit of 1 GiB. */
 const execArgv = ['--max-semi-space-size=4', '--max-old-space-size=614'];
 
@@ -94,7 +95,8 @@ async function measure(count: number): Promise<Record<'restore' | 'point', Watch
   const unused = `${partitions[0]!.clusterId}/copies/~/0/owner-000000-00000000-0000000001-0-1-00000000`;
   bucket.objects.set(unused, new Uint8Array(1));
   await broker.takePoint();
-  await until('the unused copy is deleted', async () => !bucket.objects.has(unused));
+  for (const endMs = performance.now() + pruningMsMax; bucket.objects.has(unused); await sleep(100))
+    assert.ok(performance.now() < endMs, 'the unused copy is not deleted');
   assert.equal(bucket.generated.count, count * copiesPerPartition);
   assert.deepEqual(
     bucket.keys().filter((key) => key.includes('/copies/')),

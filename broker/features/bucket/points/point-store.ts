@@ -66,6 +66,8 @@ const objectBytesMax = 1 << 30;
 const pieceBytes = 1 << 20;
 /** One request for a point, or for an upload that is read back. */
 const largePieceBytes = 4 << 20;
+/** The client of S3 parses a page in one step. For 1,000 keys, that takes about 35 ms. */
+const keysPerPage = 500;
 const keysPerStep = 100;
 
 export class PointStore {
@@ -114,7 +116,7 @@ export class PointStore {
     const { calls, retry, budget } = this.#options;
     const prefix = pointFilesPrefix(this.clusterId) + (topicId === undefined ? '' : `${topicId}/`);
     const failure = await retry(async () => {
-      for await (const { objects } of calls.pages({ prefix, startAfter: prefix }))
+      for await (const { objects } of calls.pages({ prefix, startAfter: prefix, keysMax: keysPerPage }))
         for (let at = 0; at < objects.length; at += keysPerStep) {
           if (budget.isSpent()) await budget.nextSlice();
           try {
