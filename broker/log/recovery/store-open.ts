@@ -473,15 +473,5 @@ export async function closeLogStore(
   assertOnline(store);
   const marker = { version: 0, brokerEpoch, walGroup: store.wal.durableGroup };
   await replaceFile(disk, `${directory}/${cleanShutdownName}`, JSON.stringify(marker));
-  await closeFiles(store);
-}
-
-async function closeFiles(store: LogStore): Promise<void> {
-  const { files, budget } = store.context;
-  for (const { log } of store.partitions())
-    for (const { logPath } of log.segments) {
-      if (budget.isSpent()) await budget.nextSlice();
-      files.drop(logPath);
-    }
-  files.closeAll();
+  await store.context.files.closeInSlices(store.context.budget);
 }

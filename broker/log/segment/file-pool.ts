@@ -4,6 +4,7 @@
 
 import { type Disk, DiskError, type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
 import { IndexPages } from './index-pages.ts';
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import type { TrustPorts } from './segment-ranges.ts';
 
 interface Entry {
@@ -106,6 +107,13 @@ export class FilePool {
   dropFolders(folders: { has(path: string): boolean }): void {
     for (const path of this.#entries.keys())
       if (folders.has(path.slice(0, path.lastIndexOf('/')))) this.drop(path);
+  }
+
+  async closeInSlices(budget: WorkBudget): Promise<void> {
+    for (const path of this.#entries.keys()) {
+      if (budget.isSpent()) await budget.nextSlice();
+      this.drop(path);
+    }
   }
 
   closeAll(): void {

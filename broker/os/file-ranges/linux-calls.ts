@@ -16,6 +16,10 @@ export interface LinuxCalls {
   /** Waits for the event or for a socket. Returns for each socket whether it has room or has failed. */
   poll(event: number, sockets: readonly number[], timeoutMs: number): boolean[];
   cachedPages(file: number, position: number, length: number): CachedPages;
+  /** False before Linux 6.5, or if a seccomp profile refuses the call. No page then counts as cached. */
+  hasCachestat(): boolean;
+  /** Moves pages to the kernel's inactive list. They stay cached. Call it only for cached pages: it loads others. */
+  deactivate(file: number, position: number, length: number): void;
 }
 
 const F_DUPFD_CLOEXEC = 1030;
@@ -24,6 +28,12 @@ const EFD_CLOEXEC_NONBLOCK = 0x80800;
 const MSG_MORE = 0x8000;
 const POLLIN = 1;
 const POLLOUT = 4;
+const EBADF = 9;
+const PROT_READ = 1;
+const MAP_SHARED = 1;
+const MADV_RANDOM = 1;
+const MADV_COLD = 20;
+const MADV_POPULATE_READ = 22;
 const SYS_CACHESTAT = 451n;
 const errnoFunction = '__errno_location';
 
@@ -39,6 +49,9 @@ const signatures = {
   sendfile: { arguments: ['int32', 'int32', 'int64', 'int64'], return: 'int32' },
   poll: { arguments: ['int64', 'int64', 'int32'], return: 'int32' },
   syscall: { arguments: ['int64', 'int64', 'int64', 'int64', 'int64'], return: 'int32' },
+  mmap: { arguments: ['int64', 'int64', 'int32', 'int32', 'int32', 'int64'], return: 'int64' },
+  madvise: { arguments: ['int64', 'int64', 'int32'], return: 'int32' },
+  munmap: { arguments: ['int64', 'int64'], return: 'int32' },
   getpagesize: { arguments: [], return: 'int32' },
   [errnoFunction]: { arguments: [], return: 'int64' },
 } as const;
@@ -74,6 +87,16 @@ export function openLinuxCalls(): LinuxCalls {
       libc.poll(ffi.getRawPointer(polled.buffer), BigInt(sockets.length + 1), timeoutMs);
       if (polled[1]! >> 16 !== 0) libc.eventfd_read(event, address);
       return sockets.map((_, index) => polled[2 * index + 3]! >> 16 !== 0);
+    },
+    hasCachestat: () => orErrno(libc.syscall(SYS_CACHESTAT, -1n, address, address + 16n, 0n)) === -EBADF,
+    deactivate(file, position, length) {
+      // No code reads the mapping, so a truncation of the file cannot raise SIGBUS.
+      const mapped = libc.mmap(0n, BigInt(length), PROT_READ, MAP_SHARED, file, BigInt(position));
+      if (mapped === -1n) return;
+      // MADV_COLD sees only pages that are mapped. MADV_RANDOM keeps the kernel from reading ahead of them.
+      for (const advice of [MADV_RANDOM, MADV_POPULATE_READ, MADV_COLD])
+        libc.madvise(mapped, BigInt(length), advice);
+      libc.munmap(mapped, BigInt(length));
     },
     cachedPages(file, position, length) {
       words[0] = BigInt(position);

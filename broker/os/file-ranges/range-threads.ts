@@ -21,7 +21,7 @@ import type {
 import type { Logger } from '../../../common/port/logger.ts';
 import { type BorrowedDescriptor, NodeDiskFile } from '../disk-file.ts';
 import { LazyThread, startWorker } from '../threads/lazy-thread.ts';
-import { openLinuxCalls } from './linux-calls.ts';
+import { type LinuxCalls, openLinuxCalls } from './linux-calls.ts';
 import {
   type CheckJob,
   type CheckJobAnswer,
@@ -37,6 +37,7 @@ export interface RangeThreadsOptions {
   readonly idleMs: number;
   readonly pauseMs: number;
   readonly start?: (role: RangeThreadRole) => Worker;
+  readonly calls?: LinuxCalls;
 }
 
 interface PendingSend extends RangeSend {
@@ -61,9 +62,9 @@ function borrow(file: DiskFile): BorrowedDescriptor {
 
 export class RangeThreads implements RangeSender {
   readonly #options: RangeThreadsOptions;
-  readonly #calls = openLinuxCalls();
+  readonly #calls: LinuxCalls;
   /** It is never closed, because a thread that is ending may still poll it. */
-  readonly #event = this.#calls.newEvent();
+  readonly #event: number;
   readonly #checker: LazyThread<CheckJobAnswer>;
   readonly #sender: LazyThread<SendAnswer>;
   /** The `finish` of each check. */
@@ -75,8 +76,14 @@ export class RangeThreads implements RangeSender {
 
   /** Throws if Node or the system does not allow it. */
   constructor(options: RangeThreadsOptions) {
+    this.#calls = options.calls ?? openLinuxCalls();
+    this.#event = this.#calls.newEvent();
     if (this.#event < 0) throw new Error(`eventfd failed with errno ${-this.#event}`);
     this.#options = options;
+    if (!this.#calls.hasCachestat())
+      options.logger.warn('cachestat is not available; stored records are verified for each response', {
+        needs: 'Linux 6.5, and a seccomp profile that allows the call',
+      });
     const { idleMs, start = startRangeThread } = options;
     this.#checker = new LazyThread({
       idleMs,

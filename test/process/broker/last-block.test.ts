@@ -83,6 +83,7 @@ test('records leave room for a start, also after the reserve is used', { timeout
   let count = 0;
   for (let round = 0; round < 3; round++) {
     count += await appendUntilFull(client, 'orders');
+    assert.ok(freeBytes(folder) > 0, 'records have taken the last block');
     await broker.kill();
     if (round === 0) fillUp(join(folder, 'filler'));
     await broker.start();

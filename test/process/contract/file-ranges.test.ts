@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { NodeDiskFile } from '../../../broker/os/disk-file.ts';
+import { openLinuxCalls } from '../../../broker/os/file-ranges/linux-calls.ts';
 import {
   RangeThreads,
   type RangeThreadsOptions,
@@ -414,4 +415,13 @@ test('idle threads end, and start again for the next job', onLinux, async (t) =>
     await harness.until(() => workers.every(({ threadId }) => threadId < 0), 'the end of the threads');
     assert.equal(workers.length, started);
   }
+});
+
+test('a system without cachestat gets one warning, and others get none', onLinux, (t) => {
+  const warnings: string[] = [];
+  const logger = { warn: (message: string): void => void warnings.push(message) };
+  const { port, file } = real(t, { logger });
+  assert.equal(warnings.splice(0).length, port.cachedPages(file, 0, content.length) === 'none' ? 1 : 0);
+  real(t, { logger, calls: { ...openLinuxCalls(), hasCachestat: () => false } });
+  assert.match(warnings.join(), /^cachestat is not available[^,]*$/);
 });

@@ -1,12 +1,13 @@
-// Compacts 20 million keys in one partition, under a real memory limit. It needs root, and the memory
+// A large compaction and a cold replay under a real memory limit. It needs root, and the memory
 // controller of cgroup v1.
 
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
-import { test } from 'node:test';
-import { caudalPeer, thisMachine } from '../../support/caudal.ts';
+import { test, type TestContext } from 'node:test';
+import { type CaudalPeer, caudalPeer, thisMachine } from '../../support/caudal.ts';
+import { evictFile } from '../../support/page-cache.ts';
 import { until } from '../../support/until.ts';
-import { batchOf, record } from '../../support/wire/batch.ts';
+import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 
 const keys = 20_000_000;
@@ -21,6 +22,20 @@ function limitedGroup(): string | undefined {
   mkdirSync(group);
   writeFileSync(`${group}/memory.limit_in_bytes`, String(512 << 20));
   return group;
+}
+
+async function startIn(group: string, context: TestContext): Promise<CaudalPeer> {
+  const within = ['sh', '-c', 'echo $$ > "$0/cgroup.procs" && exec "$@"', group];
+  const broker = await caudalPeer({
+    host: { ...thisMachine, within },
+    settings: { 'log.cleaner.backoff.ms': '500' },
+  });
+  context.after(async () => {
+    await broker.remove();
+    rmdirSync(group);
+  });
+  await broker.start();
+  return broker;
 }
 
 const keyWords = new Uint32Array(batchKeys);
@@ -38,16 +53,7 @@ test('a broker with 512 MiB compacts 20 million keys within 400 MiB', {
 }, async (context) => {
   const group = limitedGroup();
   if (group === undefined) return context.skip('a memory limit needs root and cgroup v1');
-  const within = ['sh', '-c', 'echo $$ > "$0/cgroup.procs" && exec "$@"', group];
-  const broker = await caudalPeer({
-    host: { ...thisMachine, within },
-    settings: { 'log.cleaner.backoff.ms': '500' },
-  });
-  context.after(async () => {
-    await broker.remove();
-    rmdirSync(group);
-  });
-  await broker.start();
+  const broker = await startIn(group, context);
   const client = await WireClient.connect(broker.bootstrap);
   context.after(() => client.close());
   await client.createTopic('table', { configs: { 'segment.bytes': String(32 << 20) } });
@@ -76,4 +82,35 @@ test('a broker with 512 MiB compacts 20 million keys within 400 MiB', {
   assert.equal(sumOf('recordsRemoved'), batchKeys);
   assert.ok(mebibytesOf('VmHWM') <= 400);
   assert.ok(sumOf('bytesWritten') <= 64 << 20);
+});
+
+test('a cold replay leaves most of its pages inactive', { timeout: limitMs }, async (context) => {
+  const group = limitedGroup();
+  if (group === undefined) return context.skip('a memory limit needs root and cgroup v1');
+  const broker = await startIn(group, context);
+  const batches = 800;
+  const batch = batchOfBytes(250_000);
+  const writer = await WireClient.connect(broker.bootstrap);
+  await writer.createTopic('history');
+  for (let count = 0; count < batches; count++) await writer.append('history', batch);
+  await writer.close();
+  await broker.stop();
+  await broker.start();
+  const client = await WireClient.connect(broker.bootstrap);
+  context.after(() => client.close());
+  const read = (offset: number): Promise<unknown> =>
+    client.fetchPartition('history', { offset, partitionMaxBytes: 1 << 20 });
+  await until('a fetch uses sendfile', async () => {
+    await read(0);
+    return /path="sendfile"\} [1-9]/.test(await (await fetch(`http://${broker.admin}/metrics`)).text());
+  });
+  await evictFile(`${broker.dataFolder}/history-0/${'0'.repeat(20)}.log`);
+  const shareOf = (list: string): number =>
+    Number(new RegExp(`^${list} (\\d+)`, 'm').exec(readFileSync(`${group}/memory.stat`, 'utf8'))![1]) /
+    (batches * batch.length);
+  const before = shareOf('active_file');
+  for (let offset = 0; offset < batches; offset += 4) await read(offset);
+  const active = shareOf('active_file') - before;
+  context.diagnostic(`active ${active.toFixed(2)}, inactive ${shareOf('inactive_file').toFixed(2)}`);
+  assert.ok(active < 0.2 && shareOf('inactive_file') > 0.5);
 });
