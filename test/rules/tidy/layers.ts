@@ -41,6 +41,7 @@ const host = [
   'broker-peers.ts',
   'broker-calls.ts',
   'metadata-log',
+  'start-space.ts',
   'raft',
   'formation',
   'controller',
