@@ -9,6 +9,7 @@ import type { StartedTestContainer } from 'testcontainers';
 import { GenericContainer, Wait } from 'testcontainers';
 import manifest from '../../../package.json' with { type: 'json' };
 import { assertServesPage } from '../../support/console/page.ts';
+import { builtCode } from '../../support/package/built-code.ts';
 import { docker, type DockerEngine, skipWithoutDocker } from '../../support/programs/docker-engine.ts';
 import { installKcat, kcat } from '../../support/programs/kcat.ts';
 import { patienceMs } from '../../support/patience.ts';
@@ -126,6 +127,13 @@ suite('the image', { skip, timeout: imageTimeoutMs }, () => {
     const labels = JSON.parse(stdout.toString()) as Record<string, string>;
     assert.equal(labels['org.opencontainers.image.licenses'], 'Apache-2.0');
     assert.match(labels['org.opencontainers.image.version'] ?? '', /^\d+\.\d+\.\d+/);
+  });
+
+  test('has the SBOM, the licences and the same code as the package, so the source maps fit both', async () => {
+    const { output } = await container.exec(['ls', '/opt/caudal/dist']);
+    // The name of the archive has the hash of its content.
+    for (const name of ['sbom.cdx.json', 'LICENSES.txt', builtCode().index.archive])
+      assert.ok(output.includes(name), `${name} is not among ${output}`);
   });
 
   test('kcat reads back the records that it has produced', async () => {
