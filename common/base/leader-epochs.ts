@@ -14,6 +14,7 @@ type EpochPair = readonly [epoch: number, startOffset: number];
 export class EpochPairs {
   /** Epochs and start offsets in turns. */
   readonly numbers: readonly number[];
+  #json: string | undefined;
 
   constructor(numbers: readonly number[]) {
     this.numbers = numbers;
@@ -50,6 +51,11 @@ export class EpochPairs {
   below(offset: number): EpochPairs {
     const count = this.countBelow(offset);
     return count === this.length ? this : new EpochPairs(this.numbers.slice(0, 2 * count));
+  }
+
+  /** It is kept, because checkpoints write the same list again and again. */
+  get json(): string {
+    return (this.#json ??= JSON.stringify(this.toJSON()));
   }
 
   toJSON(): EpochPair[] {

@@ -277,14 +277,19 @@ export class ProducerState {
     );
   }
 
-  /** A copy of the entries as of the last `keep`. */
-  keptCopy(): ProducerState {
-    const unchanged = [...this.#entries.values()].filter(({ producerId }) => !this.#undo.has(producerId));
-    const copy = new ProducerState();
-    copy.restore([...unchanged, ...this.#undo.values().filter((former) => former !== undefined)]);
-    copy.#leaderEpoch = this.#leaderEpoch;
-    copy.#leaderEpochStart = this.#leaderEpochStart;
-    return copy;
+  /**
+   * Returns the entries as they were after the first batches since the last `keep`. `replay` applies those batches again, to a state that
+   * has only the changed producers.
+   */
+  entriesAfter(replay: (changed: ProducerState) => void): ProducerEntry[] {
+    const changed = new ProducerState();
+    changed.restore([...this.#undo.values()].filter((former) => former !== undefined));
+    changed.#leaderEpoch = this.#leaderEpoch;
+    changed.#leaderEpochStart = this.#leaderEpochStart;
+    replay(changed);
+    return [...this.#entries.values()]
+      .filter(({ producerId }) => !this.#undo.has(producerId))
+      .concat([...changed.entries()].filter(({ producerId }) => this.#undo.has(producerId)));
   }
 
   /** Removes the producers that are not in `ids` and have no open transaction. */
@@ -311,10 +316,10 @@ export class ProducerState {
    * Removes producers that have no open transaction and have not written for `idleMs`. Removal may be late by one interval between
    * calls. `now` is the wall clock. Returns the number of removed producers.
    */
-  expire(now: number, idleMs: number): number {
+  expire(now: number, idleMs: number, among: Iterable<ProducerEntry> = this.entries()): number {
     let expired = 0;
-    for (const entry of this.#entries.values()) {
-      if (entry.producerId === resetProducerId) continue;
+    for (const entry of among) {
+      if (entry.producerId === resetProducerId || entry !== this.#entries.get(entry.producerId)) continue;
       const since = this.idleSince.get(entry);
       if (since === undefined) this.idleSince.set(entry, now);
       if (entry.currentTxnFirstOffset >= 0 || now - (since ?? now) < idleMs) continue;

@@ -93,6 +93,9 @@ function continueCrc(crc32c: Crc32c, earlier: number, bytes: Uint8Array): number
   return checksum;
 }
 
+const lineOf = ({ epochs, ...rest }: RecoveryPoint): string =>
+  `${JSON.stringify(rest).slice(0, -1)},"epochs":${EpochPairs.of(epochs).json}}\n`;
+
 /** Resolves once the file is durable. Rejects with DiskError. */
 export async function replaceRecoveryCheckpoint(
   { disk, directory, crc32c, budget }: CheckpointContext,
@@ -104,7 +107,7 @@ export async function replaceRecoveryCheckpoint(
     for (let index = 0; index < points.length; ) {
       if (index > 0 && budget.isSpent()) await budget.nextSlice();
       let text = '';
-      while (index < points.length && text.length < stepBytes) text += `${JSON.stringify(points[index++])}\n`;
+      while (index < points.length && text.length < stepBytes) text += lineOf(points[index++]!);
       const bytes = encoder.encode(text);
       checksum = continueCrc(crc32c, checksum, bytes);
       file.writeSync([bytes], position);

@@ -47,16 +47,21 @@ export class LogSnapshots {
 
   /** `producers` is the state before `offset`. It replaces the notes from there on. */
   note(offset: number, producers: ProducerState): void {
+    this.#note(offset, [...producers.entries()]);
+  }
+
+  #note(offset: number, entries: readonly ProducerEntry[]): void {
     this.forgetAbove(offset - 1);
-    while (this.#noted.length * producers.size > notedEntriesMax) this.#noted.shift();
-    this.#noted.push({ offset, entries: [...producers.entries()] });
+    while (this.#noted.length * entries.length > notedEntriesMax) this.#noted.shift();
+    this.#noted.push({ offset, entries });
   }
 
   /** `producers` includes all pending batches, but only those of `before` precede the new segment. */
   noteRoll(baseOffset: number, producers: ProducerState, before: readonly PendingBatch[]): void {
-    const state = producers.keptCopy();
-    for (const { slice } of before) applyToProducers(state, slice.held.chunk.bytes, slice.start);
-    this.note(baseOffset, state);
+    const entries = producers.entriesAfter((state) => {
+      for (const { slice } of before) applyToProducers(state, slice.held.chunk.bytes, slice.start);
+    });
+    this.#note(baseOffset, entries);
   }
 
   forgetAbove(end: number): void {

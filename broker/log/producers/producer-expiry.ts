@@ -66,23 +66,29 @@ export async function expireProducers(
   const { budget, clock } = store.context;
   if (producers.size === 0 || !log.hasFolder) return;
   if (storedAt === undefined) await loadTimes(log, budget);
-  if (log.closed || log.truncations !== truncations || store.truncator.isTruncating(stored)) return;
   const now = clock.wall();
-  stored.idleTimesStoredAt ??= now;
-  if (producers.expire(now, idleMs) > 0) {
-    log.snapshots.current = undefined;
-    stored.checkpointDue = true;
-  }
-  const isDue = Iterator.from(producers.entries()).some((entry) => {
+  const needsStoring = (entry: ProducerEntry): boolean => {
     const since = producers.idleSince.get(entry) ?? -Infinity;
     // The first pass stores all new times, because the process may not live long.
-    return storedAt === undefined
-      ? since === now
-      : since > storedAt && now - since >= idleMs * storedIdleShare;
-  });
+    if (storedAt === undefined) return since === now;
+    return since > storedAt && now - since >= idleMs * storedIdleShare;
+  };
+  const entries = [...producers.entries()];
+  let isDue = false;
+  for (let from = 0; from < entries.length; from += rowsPerStep) {
+    if (from > 0 && budget.isSpent()) await budget.nextSlice();
+    if (log.closed || log.truncations !== truncations || store.truncator.isTruncating(stored)) return;
+    stored.idleTimesStoredAt ??= now;
+    const step = entries.slice(from, from + rowsPerStep);
+    if (producers.expire(now, idleMs, step) > 0) {
+      log.snapshots.current = undefined;
+      stored.checkpointDue = true;
+    }
+    isDue ||= step.some(needsStoring);
+  }
   if (!isDue || store.state !== 'online') return;
   try {
-    await storeTimes(log, now, budget);
+    await storeTimes(log, clock.wall(), budget);
     if (log.truncations === truncations) stored.idleTimesStoredAt = now;
   } catch (error) {
     if (!isNoSpace(error)) throw error;

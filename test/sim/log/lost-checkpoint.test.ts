@@ -43,3 +43,18 @@ for (const [loss, lose] of Object.entries(losses))
       await follower.cutPower();
       assert.deepEqual(follower.batches, kept);
     });
+
+test('a start without the journal knows a truncation that has left the write-ahead log', async () => {
+  const follower = await Follower.start();
+  await follower.fillWriteAheadFile();
+  for (const offset of [0, 1, 2]) await follower.copy(offset, 0);
+  await follower.checkpoint();
+  await follower.truncate(1);
+  for (let round = 0; round < 3; round++) {
+    await follower.fillWriteAheadFile();
+    await follower.checkpoint();
+  }
+  follower.damage = (disk) => disk.remove('/data/caudal-recovery-journal');
+  await follower.kill();
+  assert.deepEqual(follower.batches, [[0, 0]]);
+});

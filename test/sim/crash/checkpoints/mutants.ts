@@ -6,11 +6,12 @@ const lost = /the log is damaged|acknowledged records are lost/;
 
 export const mutants: readonly PlantedBug[] = [
   {
-    name: 'a truncation or a deletion is only in the journal',
+    name: 'a truncation is only in the journal',
     file: 'broker/log/checkpoint/checkpoint-writer.ts',
     find: 'isPlainAdvance(before, after)',
     replace: 'before.point.epochs === after.point.epochs',
     expects: lost,
+    seed: 219,
   },
   {
     name: 'a new log start is only in the journal',
@@ -18,6 +19,7 @@ export const mutants: readonly PlantedBug[] = [
     find: "'logStartOffset', 'epochs',",
     replace: '',
     expects: /deleted records have returned/,
+    seed: 34,
   },
   {
     name: 'a snapshot is not synced',
@@ -25,6 +27,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'file.writeSync([bytes], 0); await file.sync();',
     replace: 'file.writeSync([bytes], 0);',
     expects: wrongProducers,
+    seed: 5,
   },
   {
     name: 'retention does not wait for a snapshot',
@@ -32,6 +35,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'await securedEnd(this.#store, stored, start)',
     replace: 'start',
     expects: wrongProducers,
+    seed: 14,
   },
   {
     name: 'a recovery removes deleted segments without a snapshot',
@@ -39,6 +43,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'kept > 0 &&',
     replace: 'false &&',
     expects: wrongProducers,
+    seed: 50,
   },
   {
     name: 'a recovery removes the snapshot of a log start after the checkpoint',
@@ -46,6 +51,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'options.truncatedTo === 0',
     replace: 'true',
     expects: wrongProducers,
+    seed: 11,
   },
   {
     name: 'a recovery skips the batches between the snapshot and the checkpoint',
@@ -57,8 +63,9 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'the snapshot of a segment includes its first batch',
     file: 'broker/log/producers/log-snapshots.ts',
-    find: 'this.note(baseOffset, state)',
+    find: 'this.#note(baseOffset, entries)',
     replace: 'this.note(baseOffset, producers)',
     expects: wrongProducers,
+    seed: 5,
   },
 ];
