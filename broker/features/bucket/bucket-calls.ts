@@ -10,6 +10,7 @@ import {
 } from '../../../common/port/object-store.ts';
 import { keyBefore, parseObjectKey, type RemoteObject } from './rules/object-key.ts';
 import { type DestroyingReason, keepsRecords } from '../../core/removal/reasons.ts';
+import { bucketLimits } from '../../limits.ts';
 import type { BrokerPorts } from '../../ports.ts';
 
 type Operation = 'put' | 'get' | 'list' | 'delete';
@@ -27,6 +28,7 @@ export interface BucketHooks {
   readonly onFailure: (error: ObjectStoreError) => void;
 }
 
+const objectsPerStep = 100;
 const backOffMsMin = 200;
 /** Google Cloud Storage and Cloudflare R2 allow one change of a key in a second, and throttle further ones. */
 const throttledPauseMsMin = 1_100;
@@ -100,6 +102,16 @@ export class BucketCalls {
           ? []
           : [{ ...object, isWhole: bytes === object.dataBytes + object.trailerBytes }];
       });
+  }
+
+  /** Like `objects`, for a listing of any length. It yields small parts of the pages, and pauses by the budget. */
+  async *objectsInSteps(prefix: string, offset: number): AsyncGenerator<ListedRemoteObject[]> {
+    const { budget } = this.#ports.timers;
+    for await (const page of this.objects(prefix, offset, bucketLimits.pageKeys))
+      for (let at = 0; at < page.length; at += objectsPerStep) {
+        if (page.length > objectsPerStep && budget.isSpent()) await budget.nextSlice();
+        yield page.slice(at, at + objectsPerStep);
+      }
   }
 
   async #call<T>(operation: Operation, send: () => Promise<T>, mayFail = false): Promise<T> {

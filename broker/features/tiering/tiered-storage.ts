@@ -24,6 +24,7 @@ import type { FetchRequestPartition } from '../../../common/protocol/generated/f
 import { isInternalTopic } from '../../core/metadata/topic-name.ts';
 import { hasBucketTag } from '../../core/partition/fetch-tags.ts';
 import { partitionPrefix } from '../bucket/rules/object-key.ts';
+import { JobSlots } from './rules/job-slots.ts';
 import { isTiered } from './rules/tiering-rules.ts';
 import { bucketLimitsWithin } from '../../limits.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
@@ -46,7 +47,8 @@ import { RemoteLookup } from './read/remote-lookup.ts';
 import { RemotePartition } from './remote-partition.ts';
 import { TransferRate } from './transfer-rate.ts';
 import { FollowerResumptions } from './upload/follower-resumptions.ts';
-import { LeaderObjectManager, type ObjectManagerContext } from './upload/leader-object-manager.ts';
+import { LeaderObjectManager } from './upload/leader-object-manager.ts';
+import type { ObjectManagerContext } from './upload/managed-partition.ts';
 import { ObjectUploads } from './upload/object-uploads.ts';
 import { remoteRetention, unlistedRetention } from './upload/remote-retention.ts';
 import { type OpenBucketOptions, OpenBucket } from '../bucket/open-bucket.ts';
@@ -133,6 +135,7 @@ export class TieredStorage implements Tiering {
     this.#context = {
       ...shared,
       pool,
+      slots: { whole: new JobSlots(listingsMax), ends: new JobSlots(listingsMax) },
       listings: new ConcurrencyLimit(listingsMax),
       mayWrite,
       checkOwner: (mustList) => (mustList ? ownership.listAgain() : ownership.refresh()),
@@ -287,13 +290,13 @@ export class TieredStorage implements Tiering {
 
   /** Keeps the records of objects before the start of a mirrored log moves to `start`. Rejects with ObjectStoreError. */
   async noteSourceStart(leader: PartitionLeader, start: number): Promise<void> {
-    const place = this.objectManagerOf(leader)?.place;
-    if (place !== undefined && this.#options.config().caudalKeptRecordsMs > 0)
-      await noteSourceStart(this.#context, place, start);
+    const manager = this.objectManagerOf(leader);
+    if (manager !== undefined && this.#options.config().caudalKeptRecordsMs > 0)
+      await noteSourceStart(this.#context, manager, start);
   }
 
   uploadedOffset(leader: PartitionLeader): number | undefined {
-    return this.objectManagerOf(leader)?.uploaded?.end;
+    return this.objectManagerOf(leader)?.uploadedEnd;
   }
 
   /**

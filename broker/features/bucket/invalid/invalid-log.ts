@@ -10,6 +10,8 @@ export interface InvalidOffsets {
   readonly leaderEpoch: number;
   readonly from: number;
   readonly end: number;
+  /** The number of objects with these offsets, if it is not 1. */
+  readonly count?: number;
 }
 
 /** All `objects` must have the same leader epoch. */
@@ -30,7 +32,7 @@ export function logInvalid(
       leaderEpoch: objects[0]!.leaderEpoch,
       firstOffset: objects.reduce((lowest, { from }) => Math.min(lowest, from), Infinity),
       lastOffset: objects.reduce((highest, { end }) => Math.max(highest, end), 0) - 1,
-      objects: objects.length,
+      objects: objects.reduce((sum, { count = 1 }) => sum + count, 0),
       keptUntil: isoTime(untilMs),
     },
   );

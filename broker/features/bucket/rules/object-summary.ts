@@ -1,6 +1,8 @@
 // A summary of the objects of one partition that needs little memory: the offsets that valid objects cover, as sorted
 // spans that do not overlap. Each span is one object, until there are too many spans. Then neighbours are joined.
-// Retention deletes whole spans, so it deletes about a fiftieth of a long log at a time.
+//
+// Retention deletes whole spans. So the oldest spans stay single objects, and each later one has at most half as many
+// objects as all spans before it. When the start moves, the leader lists the next spans again to split them.
 //
 // An object is *valid* for the offsets at which the log has the object's leader epoch (`valid-offsets.ts`).
 
@@ -23,7 +25,9 @@ export interface ObjectSpan extends ValidOffsets {
 }
 
 /** The maximum number of spans. Spans with a gap between them cannot be joined, so many gaps can exceed it. */
-export const spansMax = 64;
+export const spansMax = 96;
+/** The oldest spans that are never joined. */
+const singleSpans = 8;
 
 /** Cuts a span to the offsets [from, end). The size of the part is estimated from its share of the offsets. */
 export const partOf = (span: ObjectSpan, from: number, end: number): ObjectSpan => ({
@@ -83,29 +87,64 @@ export class ObjectSummary {
     return this.#spans.reduce((sum, { bytesMin }) => sum + bytesMin, 0);
   }
 
+  get objects(): number {
+    return this.#spans.reduce((sum, { objects }) => sum + objects, 0);
+  }
+
+  /** The log has at least this many bytes in the spans that begin at `offset` or later. */
+  bytesMinFrom(offset: number): number {
+    return this.#spans.reduce((sum, { from, bytesMin }) => sum + (from >= offset ? bytesMin : 0), 0);
+  }
+
+  /** The end of the first span, or of the last one that is too large for its distance from the start. Infinity without spans. */
+  get frontEnd(): number {
+    let frontEnd = this.#spans[0]?.end ?? Infinity;
+    let before = -singleSpans;
+    for (const { end, objects } of this.#spans) {
+      if (objects > Math.max(1, before)) frontEnd = end;
+      before += objects;
+    }
+    return frontEnd;
+  }
+
+  /** Takes the spans below `end` from a newer listing. `end` must be the end of a span. */
+  replaceBelow(end: number, listed: ObjectSummary): void {
+    const front = listed.spans
+      .filter(({ from }) => from < end)
+      .map((span) => partOf(span, span.from, Math.min(span.end, end)));
+    this.#spans = [...front, ...this.#spans.filter(({ from }) => from >= end)];
+    this.#shrink();
+  }
+
   /** Adds those offsets of `span` that the summary does not cover yet. */
   add(span: ObjectSpan): void {
     for (const { from, end } of this.gaps(span.from, span.end)) {
       const position = this.#spans.findLastIndex((one) => one.end <= from) + 1;
       this.#spans.splice(position, 0, partOf(span, from, end));
     }
+    this.#shrink();
+  }
+
+  #shrink(): void {
     while (this.#spans.length > spansMax) {
       const hasJoined = this.#joinSmallest();
       if (!hasJoined) break;
     }
   }
 
-  /** Joins the two adjacent spans with the fewest objects. Returns false if there is a gap between all neighbours. */
+  /** Joins the two adjacent spans with the fewest objects. Returns false if no two may be joined. */
   #joinSmallest(): boolean {
     const spans = this.#spans;
     let best = -1;
     let fewest = Infinity;
+    let before = -singleSpans;
     for (let at = 0; at + 1 < spans.length; at++) {
       const objects = spans[at]!.objects + spans[at + 1]!.objects;
-      if (spans[at]!.end === spans[at + 1]!.from && objects < fewest) {
+      if (spans[at]!.end === spans[at + 1]!.from && objects < fewest && 2 * objects <= before) {
         best = at;
         fewest = objects;
       }
+      before += spans[at]!.objects;
     }
     if (best >= 0) spans.splice(best, 2, joined(spans[best]!, spans[best + 1]!));
     return best >= 0;

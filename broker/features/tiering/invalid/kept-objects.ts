@@ -10,7 +10,7 @@ import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { isMirrored } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import { inheritanceOf } from '../../bucket/rules/inheritance.ts';
-import { keptUntil } from '../../bucket/rules/invalidation.ts';
+import { keptUntil, type ListedInvalidation } from '../../bucket/rules/invalidation.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import type { ObjectSummary } from '../../bucket/rules/object-summary.ts';
 import { sourceStartRule } from '../../bucket/rules/removal-notes.ts';
@@ -33,6 +33,8 @@ export class KeptObjects {
   readonly #context: KeptObjectsContext;
   readonly #leader: PartitionLeader;
   readonly #judge: KeepingJudge;
+  /** Undefined until the invalidations are listed. */
+  #hasLaterHistory: boolean | undefined;
 
   constructor(context: KeptObjectsContext, leader: PartitionLeader, losses: readonly PossibleLoss[]) {
     this.#context = context;
@@ -41,12 +43,15 @@ export class KeptObjects {
   }
 
   get count(): number {
-    return this.#judge.reported.length;
+    return this.#judge.reported.reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** True if the period of a kept object has ended since the listing. */
-  get hasExpired(): boolean {
-    return this.#judge.hasExpired(this.#time);
+  keptSinceMs(offset: number): number {
+    return this.#judge.keptSinceMs(offset);
+  }
+
+  get hasLosses(): boolean {
+    return this.#judge.hasLosses;
   }
 
   /** True if invalidations are missing or undone, until `correctInvalidations` has succeeded. */
@@ -70,9 +75,24 @@ export class KeptObjects {
     confirmedStart: number,
   ): Promise<void> {
     if (!this.#judge.needsInvalidations(page, history, confirmedStart)) return;
-    const { log } = this.#leader.stored;
-    const invalidations = await this.#context.invalidations.list(log.topicId, log.partition);
-    this.#judge.onInvalidations(invalidations, historyOfLog(log), history);
+    const invalidations = await this.#listInvalidations();
+    this.#judge.onInvalidations(invalidations, historyOfLog(this.#leader.stored.log), history);
+  }
+
+  /**
+   * True if an election or a restore after this leader's epoch has written an invalidation. The objects of that
+   * history may have any offsets. Rejects with ObjectStoreError.
+   */
+  async hasLaterHistory(): Promise<boolean> {
+    if (this.#hasLaterHistory === undefined) await this.#listInvalidations();
+    return this.#hasLaterHistory!;
+  }
+
+  async #listInvalidations(): Promise<ListedInvalidation[]> {
+    const { stored, leaderEpoch, partition } = this.#leader;
+    const listed = await this.#context.invalidations.list(stored.log.topicId, partition);
+    this.#hasLaterHistory = listed.some(({ endEpoch, removed }) => !removed && endEpoch > leaderEpoch);
+    return listed;
   }
 
   /** Returns true if the object must stay. Call it once for each object, after `prepare` for its page. */
@@ -120,13 +140,9 @@ export class KeptObjects {
 
   log(topic: string): void {
     const { ports, config } = this.#context;
-    const groups = Map.groupBy(
-      this.#judge.reported,
-      ({ leaderEpoch, sinceMs }) => `${leaderEpoch} ${sinceMs}`,
-    );
-    for (const objects of groups.values()) {
-      const untilMs = keptUntil(objects[0]!.sinceMs, config().caudalKeptRecordsMs);
-      logInvalid(ports.logger, { topic, partition: this.#leader.partition, untilMs }, objects);
+    for (const range of this.#judge.reported) {
+      const untilMs = keptUntil(range.sinceMs, config().caudalKeptRecordsMs);
+      logInvalid(ports.logger, { topic, partition: this.#leader.partition, untilMs }, [range]);
     }
   }
 }

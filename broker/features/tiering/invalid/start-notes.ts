@@ -12,46 +12,63 @@ import { ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
 import { removalNotes, sourceStartRule } from '../../bucket/rules/removal-notes.ts';
 import { validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
-import type { ManagedPartition, ObjectManagerContext } from '../upload/leader-object-manager.ts';
+import { bucketLimits } from '../../../limits.ts';
+import type { LeaderObjectManager } from '../upload/leader-object-manager.ts';
+import type { ObjectManagerContext } from '../upload/managed-partition.ts';
 
 /** Returns the first offset of the oldest object with records below `start` that retention would keep. */
 async function firstKeptOffset(
   { calls, ports }: ObjectManagerContext,
-  { leader, topic, prefix }: ManagedPartition,
+  manager: LeaderObjectManager,
   start: number,
 ): Promise<number | undefined> {
+  const { leader, topic, prefix } = manager.place;
   const { log } = leader.stored;
   const aheadMsMax = topic.config.messageTimestampAfterMaxMs;
+  const rules = [sourceStartRule(leader.leaderEpoch, topic.config)];
+  // The summary has the size of the objects after the span with the new start, so they need no listing.
+  const summary = (manager.ownUploaded && manager.summary) ?? new ObjectSummary();
+  const spanEnd = summary.spans.find(({ end }) => end >= start)?.end ?? Infinity;
   const passed: RemoteObject[] = [];
   const later = new ObjectSummary();
-  let uploadedEnd = Math.max(start, log.localStartOffset);
-  for await (const page of calls.objects(prefix, log.logStartOffset, 1_000))
-    for (const object of page) {
-      const valid = validOffsets(object, log.epochs.starts, log.logStartOffset);
+  const listed = new ObjectSummary();
+  let listedEnd = 0;
+  let firstKept = Infinity;
+  const judgePassed = (laterBytes: number): void => {
+    const facts = { rules, known: [], laterBytes, aheadMsMax, now: ports.clock.wall() };
+    firstKept = Math.min(firstKept, removalNotes(passed.splice(0), facts)[0]?.offset ?? Infinity);
+  };
+  for await (const objects of calls.objectsInSteps(prefix, log.logStartOffset)) {
+    // Too few later bytes keep more objects, and never fewer.
+    if (passed.length >= bucketLimits.pageKeys) judgePassed(summary.bytesMinFrom(listedEnd));
+    const history = log.epochs.starts;
+    for (const object of objects) {
+      const valid = validOffsets(object, history, log.logStartOffset);
       if (valid === undefined) continue;
       if (valid.from < start) passed.push(object);
-      else later.add(spanOf(object, valid, aheadMsMax));
-      uploadedEnd = Math.max(uploadedEnd, valid.end);
+      else if (valid.end <= spanEnd) later.add(spanOf(object, valid, aheadMsMax));
+      listed.add(spanOf(object, valid, aheadMsMax));
+      listedEnd = Math.max(listedEnd, valid.end);
     }
+    if (listed.gaps(log.logStartOffset, spanEnd).length === 0) break;
+  }
   if (log.closed) return undefined;
-  return removalNotes(passed, {
-    rules: [sourceStartRule(leader.leaderEpoch, topic.config)],
-    known: [],
-    laterBytes: later.bytesMin + bytesBetween(log, uploadedEnd, log.logEndOffset),
-    aheadMsMax,
-    now: ports.clock.wall(),
-  })[0]?.offset;
+  const uploadedEnd = Math.max(start, log.localStartOffset, listedEnd, summary.spans.at(-1)?.end ?? 0);
+  judgePassed(
+    later.bytesMin + summary.bytesMinFrom(spanEnd) + bytesBetween(log, uploadedEnd, log.logEndOffset),
+  );
+  return firstKept < Infinity ? firstKept : undefined;
 }
 
 /** Rejects with ObjectStoreError. */
 export async function noteSourceStart(
   context: ObjectManagerContext,
-  place: ManagedPartition,
+  manager: LeaderObjectManager,
   start: number,
 ): Promise<void> {
   const { invalidations, listings, ports, config } = context;
-  const { leader, topic } = place;
-  const offset = await listings.run(() => firstKeptOffset(context, place, start));
+  const { leader, topic } = manager.place;
+  const offset = await listings.run(() => firstKeptOffset(context, manager, start));
   if (offset === undefined || leader.hasEnded) return;
   const known = await invalidations.list(topic.id, leader.partition);
   const endEpoch = leader.leaderEpoch + 1;

@@ -131,12 +131,14 @@ export class ObjectEstimates implements RemoteEstimates {
       await lookups.run(async () => {
         const { localStartOffset } = log;
         const { summary } = listed;
-        for await (const page of calls.objects(prefix, Math.max(listed.end, log.logStartOffset), 1_000))
+        for await (const page of calls.objectsInSteps(prefix, Math.max(listed.end, log.logStartOffset))) {
+          const history = log.epochs.starts;
           for (const object of page) {
-            const valid = validOffsets(object, log.epochs.starts, log.logStartOffset);
+            const valid = validOffsets(object, history, log.logStartOffset);
             if (valid !== undefined && object.isWhole)
               summary.add(spanOf(object, valid, log.config.messageTimestampAfterMaxMs));
           }
+        }
         listed.end = summary.coveredAround(localStartOffset).end;
       });
       this.#listAt = -Infinity;

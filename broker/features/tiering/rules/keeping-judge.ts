@@ -58,7 +58,9 @@ export interface Garbage {
   readonly reason: DestroyingReason;
 }
 
-export interface KeptObject extends ValidOffsets {
+/** The kept objects with the same leader epoch and period. */
+export interface KeptRange extends ValidOffsets {
+  readonly count: number;
   readonly leaderEpoch: number;
   readonly sinceMs: number;
   /** The start of a mirror's source has passed it, which happens all the time. */
@@ -66,7 +68,7 @@ export interface KeptObject extends ValidOffsets {
 }
 
 /** The invalidation that the leader epochs of the log demand for an object. Undefined if they contradict none of its records. */
-function invalidationByHistory(
+export function invalidationByHistory(
   object: RemoteObject,
   history: readonly EpochStart[],
 ): Invalidation | undefined {
@@ -83,7 +85,7 @@ export class KeepingJudge {
   readonly #leaderEpoch: number;
   /** The losses of the partition whose period has not ended. */
   readonly #losses: readonly PossibleLoss[];
-  readonly #kept: KeptObject[] = [];
+  readonly #kept = new Map<string, KeptRange>();
   /** The invalidations of the partition. They are listed only when an object needs them. */
   #invalidations: readonly ListedInvalidation[] | undefined;
   /** The invalidations that the log demands, but that the bucket does not have. */
@@ -96,8 +98,6 @@ export class KeepingJudge {
   #undoneInvalidations: ListedInvalidation[] = [];
   /** The log start at the time when they were found. */
   #undoneAtStart = 0;
-  /** The earliest start of a period among the kept objects. */
-  #earliestMs = Infinity;
 
   constructor(leaderEpoch: number, losses: readonly PossibleLoss[], time: KeepingTime) {
     this.#leaderEpoch = leaderEpoch;
@@ -106,12 +106,20 @@ export class KeepingJudge {
   }
 
   /** The kept objects that an administrator should know of. */
-  get reported(): KeptObject[] {
-    return this.#kept.filter(({ isRoutine }) => !isRoutine);
+  get reported(): KeptRange[] {
+    return [...this.#kept.values()].filter(({ isRoutine }) => !isRoutine);
   }
 
-  hasExpired(time: KeepingTime): boolean {
-    return isOver(this.#earliestMs, time);
+  /** The earliest start of a period among the kept objects that end above `offset`, or Infinity. */
+  keptSinceMs(offset: number): number {
+    return this.#kept
+      .values()
+      .reduce((first, { end, sinceMs }) => (end > offset ? Math.min(first, sinceMs) : first), Infinity);
+  }
+
+  /** True if the log has lost records within the period. */
+  get hasLosses(): boolean {
+    return this.#losses.length > 0;
   }
 
   /** True while `missing` or `undone` has an invalidation. */
@@ -179,7 +187,8 @@ export class KeepingJudge {
       invalidationByHistory(object, history) ?? this.#ofLosses.find((one) => affects(one, object));
     const invalidation = noted ?? demanded;
     if (invalidation === undefined || !keeps(invalidation, object)) return false;
-    if (noted === undefined) this.#missingInvalidations.push(invalidation);
+    if (noted === undefined)
+      this.#missingInvalidations = lowestInvalidations([...this.#missingInvalidations, invalidation]);
     const sinceMs = noted?.sinceMs ?? this.beganMs;
     if (noted !== undefined && isOver(sinceMs, time)) return false;
     this.#keep(object, invalidation, sinceMs);
@@ -189,8 +198,11 @@ export class KeepingJudge {
   #keep(object: RemoteObject, invalidation: Invalidation, sinceMs: number): void {
     const { leaderEpoch, endOffset: end } = object;
     const isRoutine = invalidation.removed?.reason === 'source-start';
-    this.#kept.push({ leaderEpoch, from: invalidFrom(invalidation, object), end, sinceMs, isRoutine });
-    this.#earliestMs = Math.min(this.#earliestMs, sinceMs);
+    const key = `${leaderEpoch} ${sinceMs} ${isRoutine}`;
+    const known = this.#kept.get(key) ?? { from: Infinity, end, count: 0 };
+    const from = Math.min(known.from, invalidFrom(invalidation, object));
+    const count = known.count + 1;
+    this.#kept.set(key, { leaderEpoch, from, end: Math.max(known.end, end), count, sinceMs, isRoutine });
   }
 
   /**

@@ -11,6 +11,7 @@
 // The *confirmed start* is the log start offset that every replica which can be elected has reached.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { bucketLimits } from '../../../limits.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import { ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
 import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
@@ -60,8 +61,6 @@ export interface ObjectSurvey {
   foreign: string | undefined;
 }
 
-const garbageMax = 1_000;
-
 export class ObjectSorter {
   readonly #rules: SortingRules;
   readonly #invalid: RemoteObject[] = [];
@@ -81,6 +80,15 @@ export class ObjectSorter {
     this.#rules = rules;
   }
 
+  /** True if an object below the confirmed start has found no room in the garbage. */
+  get isFull(): boolean {
+    return this.#survey.firstEnd <= this.#rules.confirmedStart;
+  }
+
+  get hasForeign(): boolean {
+    return this.#survey.foreign !== undefined;
+  }
+
   /** Returns false, and notes the object, if it is foreign. Other objects must then be given to `add`. */
   admits({ key, leaderEpoch, endOffset }: RemoteObject, log: SurveyedLog): boolean {
     const ownEpoch = this.#rules.leaderEpoch;
@@ -98,14 +106,14 @@ export class ObjectSorter {
     const { history, logStartOffset, confirmedStart, isDamaged } = this.#rules;
     const survey = this.#survey;
     const { endOffset } = object;
-    if (endOffset <= confirmedStart && !isKept && survey.garbage.length < garbageMax) {
+    if (endOffset <= confirmedStart && !isKept && survey.garbage.length < bucketLimits.pageKeys) {
       survey.garbage.push(object);
       return undefined;
     }
     if (!isKept) survey.firstEnd = Math.min(survey.firstEnd, endOffset);
     const valid = validOffsets(object, history, logStartOffset);
     if (valid === undefined) {
-      if (!isKept && endOffset > logStartOffset && this.#invalid.length <= garbageMax)
+      if (!isKept && endOffset > logStartOffset && this.#invalid.length <= bucketLimits.pageKeys)
         this.#invalid.push(object);
       return undefined;
     }
@@ -128,7 +136,7 @@ export class ObjectSorter {
     // If the valid objects have a gap, the leader epochs of the log may be wrong. Invalid objects could then be the only
     // place of the records, so they stay.
     const isWhole = survey.summary.gaps(logStartOffset, log.localStartOffset).length === 0;
-    if (deletesInvalid && isWhole) survey.garbage.push(...invalid.splice(0, garbageMax));
+    if (deletesInvalid && isWhole) survey.garbage.push(...invalid.splice(0, bucketLimits.pageKeys));
     survey.hasInvalid = invalid.length > 0 && isWhole;
     return survey;
   }

@@ -70,8 +70,8 @@ test('an object that the log contradicts gets an invalidation, whose period begi
   assert.equal(judge.judge(valid, history, time), false);
   assert.equal(judge.judge(invalid, history, time), true);
   assert.deepEqual(judge.missing, [{ firstEpoch: 1, endEpoch: 2, offset: 20 }]);
-  assert.equal(judge.hasExpired({ ...time, now: 1_499 }), false);
-  assert.equal(judge.hasExpired({ ...time, now: 1_500 }), true);
+  assert.equal(judge.keptSinceMs(29), 1_000);
+  assert.equal(judge.keptSinceMs(30), Infinity);
 });
 
 test('only stable records are dropped, and only if the objects have all of them from the local start on', () => {

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { bucketLimits } from '../../../limits.ts';
 import { DeletionDelay } from './deletion-delay.ts';
-import { type ListingFacts, ListingSchedule } from './listing-schedule.ts';
+import { JobSlots } from './job-slots.ts';
+import { type ListingFacts, type ListingKind, ListingSchedule } from './listing-schedule.ts';
 import { electionWait, type WaitingReplica } from './unclean-election.ts';
 import { UploadMemory } from './upload-memory.ts';
 
@@ -16,25 +17,34 @@ const quiet: ListingFacts = {
   hasEndedPeriod: () => false,
   deletesInvalid: () => false,
 };
-const listed = { damagesVersion: 0, firstEnd: 100, hasInvalid: true };
+const listed = {
+  damagesVersion: 0,
+  firstEnd: 100,
+  hasInvalid: true,
+  keptSinceMs: 1,
+  innerKeptSinceMs: 2,
+  hasLosses: false,
+  pages: 0,
+};
 
 test('a leader lists again only for a reason, and not within 10 s', () => {
   const schedule = new ListingSchedule();
   schedule.onListed(0, listed, false);
-  const rows: [number, Partial<ListingFacts>, boolean][] = [
-    [1e9, {}, false],
-    [9_999, { deletableBelow: 100 }, false],
-    [10_000, { deletableBelow: 99 }, false],
-    [10_000, { deletableBelow: 100 }, true],
-    [10_000, { deletableBelow: 100, mayWrite: false }, false],
-    [10_000, { damagesVersion: 1, mayWrite: false }, true],
-    [10_000, { hasEndedPeriod: () => true }, true],
-    [10_000, { deletesInvalid: () => true }, true],
-    [29_999, { hasGaps: () => true }, false],
-    [30_000, { hasGaps: () => true }, true],
+  const rows: [number, Partial<ListingFacts>, ListingKind | undefined][] = [
+    [1e9, {}, undefined],
+    [9_999, { deletableBelow: 100 }, undefined],
+    [10_000, { deletableBelow: 99 }, undefined],
+    [10_000, { deletableBelow: 100 }, 'ends'],
+    [10_000, { hasEndedPeriod: (sinceMs) => sinceMs === 1 }, 'ends'],
+    [10_000, { deletableBelow: 100, mayWrite: false }, undefined],
+    [10_000, { damagesVersion: 1, mayWrite: false }, 'whole'],
+    [10_000, { hasEndedPeriod: () => true }, 'whole'],
+    [10_000, { deletesInvalid: () => true }, 'whole'],
+    [29_999, { hasGaps: () => true }, undefined],
+    [30_000, { hasGaps: () => true }, 'whole'],
   ];
-  for (const [now, facts, isDue] of rows)
-    assert.equal(schedule.isDue(now, { ...quiet, ...facts }), isDue, JSON.stringify([now, facts]));
+  for (const [now, facts, kind] of rows)
+    assert.equal(schedule.due(now, { ...quiet, ...facts }), kind, JSON.stringify([now, facts]));
 });
 
 test('a listing for a late put survives an earlier listing, and happens once', () => {
@@ -42,12 +52,42 @@ test('a listing for a late put survives an earlier listing, and happens once', (
   const schedule = new ListingSchedule();
   schedule.onFailedRequest(0);
   schedule.onListed(1, listed, false);
-  assert.equal(schedule.isDue(lateRequestMs - 1, quiet), false);
-  assert.equal(schedule.isDue(lateRequestMs, quiet), true);
+  assert.equal(schedule.due(lateRequestMs - 1, quiet), undefined);
+  assert.equal(schedule.due(lateRequestMs, quiet), 'ends');
   schedule.onListed(lateRequestMs, listed, false);
-  assert.equal(schedule.isDue(1e9, quiet), false);
+  assert.equal(schedule.due(1e9, quiet), undefined);
   schedule.onSkippedDeletion();
-  assert.equal(schedule.isDue(1e9, quiet), true);
+  assert.equal(schedule.due(1e9, quiet), 'ends');
+});
+
+test('after a loss, each listing is whole until no late put can arrive', () => {
+  const schedule = new ListingSchedule();
+  const expired = { ...quiet, deletableBelow: 100 };
+  schedule.onListed(0, { ...listed, hasLosses: true }, true);
+  assert.equal(schedule.due(10_000, expired), 'whole');
+  assert.equal(schedule.due(bucketLimits.lateRequestMs, quiet), 'whole');
+  schedule.onListed(bucketLimits.lateRequestMs, { ...listed, hasLosses: true }, false);
+  assert.equal(schedule.due(1e9, expired), 'ends');
+});
+
+test('the search for a missing object lists at most one page a second', () => {
+  const schedule = new ListingSchedule();
+  schedule.onListed(0, { ...listed, pages: 470 }, false);
+  assert.equal(schedule.due(499_999, { ...quiet, hasGaps: () => true }), undefined);
+  assert.equal(schedule.due(500_000, { ...quiet, hasGaps: () => true }), 'whole');
+});
+
+test('a free slot goes to the first waiting partition that still wants it', () => {
+  const slots = new JobSlots(1);
+  const woken: string[] = [];
+  const ask = (name: string): boolean =>
+    slots.take(() => {
+      woken.push(name);
+      if (name !== 'busy') ask(name);
+    });
+  assert.deepEqual(['first', 'busy', 'second', 'third'].map(ask), [true, false, false, false]);
+  slots.release();
+  assert.deepEqual(woken, ['busy', 'second']);
 });
 
 test('a start allows deletions after the delay, and only while it is confirmed', () => {

@@ -1,16 +1,19 @@
-// Lists all objects of a partition, page by page, for `../rules/object-sorter.ts`. It also asserts the results against the log itself.
+// Lists the objects of a partition, page by page, for `../rules/object-sorter.ts`. It also asserts the results against the log itself.
 //
 // An object is *valid* for the offsets at which the log has the object's leader epoch. An *invalid* object has records that an unclean
 // election or a restore has removed. They may exist nowhere else, so the object is kept for `caudal.kept.records.ms`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { bucketLimits } from '../../../limits.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
-import type { BucketCalls } from '../../bucket/bucket-calls.ts';
+import type { BucketCalls, ListedRemoteObject } from '../../bucket/bucket-calls.ts';
 import type { KeptObjects } from '../invalid/kept-objects.ts';
 import { leaderHistory, offsetsInLog } from '../../bucket/leader-history.ts';
+import { invalidationByHistory } from '../rules/keeping-judge.ts';
 import { type ObjectSurvey, ObjectSorter } from '../rules/object-sorter.ts';
 
 export interface SurveyOrder {
@@ -57,30 +60,84 @@ export function assertValid(
   }
 }
 
-/** Rejects with ObjectStoreError. */
-export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Promise<ObjectSurvey> {
-  const { leader, prefix, confirmedStart, kept, isDamaged } = order;
-  const { log } = leader.stored;
-  const { logStartOffset } = log;
-  const history = leaderHistory(leader);
-  const deletesInvalid = mayDeleteInvalid(leader, confirmedStart);
-  const sorter = new ObjectSorter({
-    leaderEpoch: leader.leaderEpoch,
-    history,
-    logStartOffset,
-    confirmedStart,
-    deletesInvalid,
-    isDamaged,
-  });
-  for await (const page of calls.objects(prefix, 0, 1_000)) {
-    await kept.prepare(page, history, confirmedStart);
-    if (leader.hasEnded || log.closed) break;
-    for (const object of page) {
-      if (!sorter.admits(object, log)) continue;
+/** One survey, of all objects or of some. Its methods reject with ObjectStoreError. */
+export class ObjectSurveyor {
+  readonly order: SurveyOrder;
+  readonly #calls: BucketCalls;
+  readonly #history: readonly EpochStart[];
+  readonly #sorter: ObjectSorter;
+
+  constructor(calls: BucketCalls, order: SurveyOrder) {
+    const { leader, confirmedStart, isDamaged } = order;
+    this.order = order;
+    this.#calls = calls;
+    this.#history = leaderHistory(leader);
+    this.#sorter = new ObjectSorter({
+      leaderEpoch: leader.leaderEpoch,
+      history: this.#history,
+      logStartOffset: leader.stored.log.logStartOffset,
+      confirmedStart,
+      deletesInvalid: mayDeleteInvalid(leader, confirmedStart),
+      isDamaged,
+    });
+  }
+
+  get #hasEnded(): boolean {
+    const { leader } = this.order;
+    return leader.hasEnded || leader.stored.log.closed;
+  }
+
+  /** Surveys all objects that end after `offset`. `afterPage` gets the end of the last one so far. */
+  async allAfter(offset: number, afterPage?: (end: number) => Promise<void>): Promise<ObjectSurvey> {
+    let keys = 0;
+    for await (const objects of this.#calls.objectsInSteps(this.order.prefix, offset)) {
+      await this.#sort(objects);
+      if (this.#hasEnded) break;
+      keys += objects.length;
+      if (keys < bucketLimits.pageKeys) continue;
+      keys = 0;
+      if (!this.#sorter.hasForeign) await afterPage?.(objects.at(-1)!.endOffset);
+    }
+    return this.#sorter.finish(this.order.leader.stored.log);
+  }
+
+  /** Surveys the objects from `from` to `end`. Once it has a page of garbage, it skips to the confirmed start. */
+  async front({ from, end }: ValidOffsets): Promise<ObjectSurvey> {
+    const { leader, prefix, confirmedStart } = this.order;
+    for await (const objects of this.#calls.objectsInSteps(prefix, from)) {
+      await this.#sort(objects.filter(({ baseOffset }) => baseOffset < end));
+      const last = objects.at(-1)!;
+      if (this.#hasEnded || last.baseOffset >= end) break;
+      if (this.#sorter.isFull && last.endOffset <= confirmedStart)
+        return this.front({ from: confirmedStart, end });
+    }
+    const survey = this.#sorter.finish(leader.stored.log);
+    // Only a whole listing may choose an invalid object above the start.
+    return { ...survey, garbage: survey.garbage.filter(({ endOffset }) => endOffset <= confirmedStart) };
+  }
+
+  /** True if an object that ends after `offset` is newer than the log, or has records that the log has lost. */
+  async hasOtherHistoryAfter(offset: number): Promise<boolean> {
+    const { leader, prefix } = this.order;
+    const isOther = (object: RemoteObject): boolean =>
+      !this.#sorter.admits(object, leader.stored.log) ||
+      invalidationByHistory(object, this.#history) !== undefined;
+    for await (const objects of this.#calls.objectsInSteps(prefix, offset))
+      if (this.#hasEnded || objects.some(isOther)) return true;
+    return false;
+  }
+
+  async #sort(objects: readonly ListedRemoteObject[]): Promise<void> {
+    const { leader, confirmedStart, kept } = this.order;
+    const { log } = leader.stored;
+    const history = this.#history;
+    await kept.prepare(objects, history, confirmedStart);
+    if (this.#hasEnded) return;
+    for (const object of objects) {
+      if (!this.#sorter.admits(object, log)) continue;
       const isKept = kept.judge(object, history);
-      const valid = sorter.add(object, isKept, log);
+      const valid = this.#sorter.add(object, isKept, log);
       if (valid !== undefined) assertValid(leader, object, valid);
     }
   }
-  return sorter.finish(log);
 }
