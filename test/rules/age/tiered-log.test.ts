@@ -1,6 +1,6 @@
 /** The requests of a tiered partition do not follow the number of its objects. */
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { before, test } from 'node:test';
 import { bucketLimits } from '../../../broker/limits.ts';
 import { createLongLog, hourMs, managerOf, restartLeader } from '../../sim/remote/long-log-fixture.ts';
 import { TieredFixture } from '../../sim/remote/tiered-fixture.ts';
@@ -80,8 +80,8 @@ before(async () => {
   Object.assign(bucketLimits, { lateRequestMs: 12_000 });
   small = await costsOf(2_000);
   large = await costsOf(16_000);
+  Object.assign(bucketLimits, { lateRequestMs });
 });
-after(() => void Object.assign(bucketLimits, { lateRequestMs }));
 
 for (const [cost, work] of [
   ['beforeUpload', 'the first upload of a new leader'],

@@ -1,4 +1,5 @@
 /** Runs the whole product. The seed selects its features, the faults, and the actions of the administrator. */
+import { bucketLimits } from '../../../broker/limits.ts';
 import { type Run, runUnderFaults } from '../world/run-under-faults.ts';
 import { Account } from './account/account.ts';
 import { holdingsOf } from './account/holdings.ts';
@@ -16,6 +17,7 @@ export interface ProductRun extends Run {
   readonly cases: ReadonlyMap<string, number>;
 }
 
+const { pageKeys } = bucketLimits;
 const runMsMax = 1_800_000;
 
 async function administer({ desk, setup, prng, world, note, count }: ProductCluster): Promise<void> {
@@ -57,10 +59,16 @@ export async function run(seed: number, words: readonly string[] = []): Promise<
     if (!setup.features.has(splitFrames)) world.network.keepFramesWhole();
     if (setup.features.has(fileRanges))
       world.fileRanges = { prng: new Prng(seed), evictionChance: 0.05, count };
+    // With small pages, short logs are listed like long ones.
+    Object.assign(bucketLimits, { pageKeys: seed % 4 === 0 ? 2 : pageKeys });
     const parts = { world, note, count, sent: new SentValues(), account: new Account() };
     return setup.features.has('mirror') ? runTwoClusters(parts, setup) : runOneCluster(parts, setup);
   };
-  return { ...(await runUnderFaults(seed, replayOf(seed, words), story, runMsMax)), cases };
+  try {
+    return { ...(await runUnderFaults(seed, replayOf(seed, words), story, runMsMax)), cases };
+  } finally {
+    Object.assign(bucketLimits, { pageKeys });
+  }
 }
 
 /** All kinds of topics and groups, and each action once. */
