@@ -28,7 +28,7 @@ import { storedTopic } from '../../core/metadata/topics.ts';
 import { replacedTopicsIn } from '../../core/removal/replaced-topics.ts';
 import type { KeepingRule } from './rules/inheritance.ts';
 import { clusterPrefix, parseObjectKey, partitionPrefix, type RemoteObject } from './rules/object-key.ts';
-import { removalNotes, removedTopicRules } from './rules/removal-notes.ts';
+import { removedTopicRules, TopicNotes } from './rules/removal-notes.ts';
 import { purged, type Removal, removalsIn } from '../../core/metadata/feature-records/removals.ts';
 import { bucketLimits } from '../../limits.ts';
 import { processInParallel } from '../../../common/flow/parallel-work.ts';
@@ -202,34 +202,25 @@ export class RemovedObjects {
     const rulesOf = (index: number): KeepingRule[] => removedTopicRules(image, topicId, index);
     // All partitions have the same reasons, and differ only in their epochs.
     if (rulesOf(0).length === 0 || config().caudalKeptRecordsMs === 0) return;
-    const kept: RemovedObject[] = [];
+    let notes: TopicNotes | undefined;
     for await (const page of this.#removedObjects(removal))
-      kept.push(
-        ...page.filter(({ index, leaderEpoch }) =>
-          rulesOf(index).some(({ endEpoch }) => leaderEpoch < endEpoch),
-        ),
-      );
-    if (kept.length === 0) return;
-    const listed = await invalidations.list(topicId);
+      for (const [index, objects] of Map.groupBy(page, (object) => object.index)) {
+        const rules = rulesOf(index);
+        const kept = objects.filter(({ leaderEpoch }) =>
+          rules.some(({ endEpoch }) => leaderEpoch < endEpoch),
+        );
+        if (kept.length === 0) continue;
+        notes ??= new TopicNotes(await invalidations.list(topicId));
+        notes.add(index, kept, rules, ports.clock.wall());
+      }
+    if (notes === undefined) return;
     const topic =
       replacedTopicsIn(metadata.image()).get(topicId) ??
       (await catalog.nameOf(topicId)) ??
-      (await invalidations.topicName(topicId, listed));
-    const now = ports.clock.wall();
-    for (const [index, objects] of Map.groupBy(kept, (object) => object.index)) {
-      const known = listed.filter((one) => one.index === index);
-      for (const note of removalNotes(objects, {
-        rules: rulesOf(index),
-        known,
-        laterBytes: 0,
-        aheadMsMax: Infinity,
-        now,
-      }))
-        await invalidations.write(
-          { ...note, topicId, index, topic, sinceMs: now },
-          config().caudalKeptRecordsMs,
-        );
-    }
+      (await invalidations.topicName(topicId, notes.listed));
+    const sinceMs = ports.clock.wall();
+    for (const note of notes.missing)
+      await invalidations.write({ ...note, topicId, topic, sinceMs }, config().caudalKeptRecordsMs);
   }
 
   /** Returns a predicate that is true for an invalid object whose period has not ended. */

@@ -45,38 +45,47 @@ function addLaterHistory(fixture: TieredFixture, prefix: string, offset: number)
 }
 
 for (const offset of [1, count / 2, count - 1])
-  longScenario(`an object of a later leader at offset ${offset} stops deletions and uploads`, async (fixture, prefix) => {
-    addLaterHistory(fixture, prefix, offset);
-    await fixture.deleteBefore(3);
-    await fixture.sleep(15_000);
-    assert.equal(fixture.bucket.generated.count, count);
+  longScenario(
+    `an object of a later leader at offset ${offset} stops deletions and uploads`,
+    async (fixture, prefix) => {
+      addLaterHistory(fixture, prefix, offset);
+      await fixture.deleteBefore(3);
+      await fixture.sleep(15_000);
+      assert.equal(fixture.bucket.generated.count, count);
+      await restartLeader(fixture);
+      await fixture.write(1);
+      managerOf(fixture).hurry(count + 1);
+      await fixture.sleep(5_000);
+      assert.equal(fixture.keys.length, 1);
+    },
+  );
+
+longScenario(
+  'a new leader uploads during its first listing, but drops segments only after it',
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
+    bucket.latencyMs = 700;
     await restartLeader(fixture);
     await fixture.write(1);
-    managerOf(fixture).hurry(count + 1);
+    assert.equal(await managerOf(fixture).untilUploaded(count + 1), true);
     await fixture.sleep(5_000);
+    assert.deepEqual([managerOf(fixture).summary, cluster.log(3).localStartOffset], [undefined, count]);
+    await fixture.untilRemote(3);
     assert.equal(fixture.keys.length, 1);
-  });
+    await fixture.assertWhole(3, count);
+  },
+);
 
-longScenario('a new leader uploads during its first listing, but drops segments only after it', async (fixture) => {
-  const { cluster, bucket } = fixture;
-  bucket.latencyMs = 700;
-  await restartLeader(fixture);
-  await fixture.write(1);
-  assert.equal(await managerOf(fixture).untilUploaded(count + 1), true);
-  await fixture.sleep(5_000);
-  assert.deepEqual([managerOf(fixture).summary, cluster.log(3).localStartOffset], [undefined, count]);
-  await fixture.untilRemote(3);
-  assert.equal(fixture.keys.length, 1);
-  await fixture.assertWhole(3, count);
-});
-
-longScenario('a deletion of several pages finds a missing object at the new start', async (fixture, prefix) => {
-  const { cluster, bucket } = fixture;
-  bucket.generated.delete(keyAt(fixture, prefix, 36));
-  await fixture.deleteBefore(35);
-  await cluster.until(() => bucket.generated.count === count - 36);
-  assert.deepEqual(managerOf(fixture).gaps, [{ from: 36, end: 37 }]);
-});
+longScenario(
+  'a deletion of several pages finds a missing object at the new start',
+  async (fixture, prefix) => {
+    const { cluster, bucket } = fixture;
+    bucket.generated.delete(keyAt(fixture, prefix, 36));
+    await fixture.deleteBefore(35);
+    await cluster.until(() => bucket.generated.count === count - 36);
+    assert.deepEqual(managerOf(fixture).gaps, [{ from: 36, end: 37 }]);
+  },
+);
 
 longScenario('an elected replica passes more than a page of damaged objects', async (fixture, prefix) => {
   const { cluster, bucket } = fixture;

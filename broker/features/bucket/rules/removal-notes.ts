@@ -102,3 +102,28 @@ export function removalNotes(objects: readonly RemoteObject[], facts: RemovalFac
   }
   return [...kept].flatMap(([rule, own]) => (own.length === 0 ? [] : removalNote(rule, own)));
 }
+
+/** Collects the notes for the objects of a removed topic, page by page. A partition gets one note for each rule. */
+export class TopicNotes {
+  /** The invalidations of the topic. */
+  readonly listed: readonly ListedInvalidation[];
+  readonly #notes = new Map<string, Invalidation & { readonly index: number }>();
+
+  constructor(listed: readonly ListedInvalidation[]) {
+    this.listed = listed;
+  }
+
+  get missing(): Iterable<Invalidation & { readonly index: number }> {
+    return this.#notes.values();
+  }
+
+  /** The later pages do not count for `retention.bytes`. That keeps more objects, and never fewer. */
+  add(index: number, objects: readonly RemoteObject[], rules: readonly KeepingRule[], now: number): void {
+    const known = this.listed.filter((one) => one.index === index);
+    for (const note of removalNotes(objects, { rules, known, laterBytes: 0, aheadMsMax: Infinity, now })) {
+      const key = `${index} ${note.removed!.reason}`;
+      const offset = Math.min(note.offset, this.#notes.get(key)?.offset ?? Infinity);
+      this.#notes.set(key, { ...note, index, offset });
+    }
+  }
+}

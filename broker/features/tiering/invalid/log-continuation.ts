@@ -11,10 +11,9 @@
 
 import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import {
-  invalidationOf,
-  invalidFrom,
   lastRecordEpoch,
   type LogHistory,
   type ListedInvalidation,
@@ -33,6 +32,8 @@ import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 import type { BucketCheck } from '../../bucket/bucket-check.ts';
 import { downloadIntact } from '../../bucket/intact-download.ts';
+import { bucketLimits } from '../../../limits.ts';
+import { type ObjectChain, ObjectDigest } from '../rules/object-digest.ts';
 import type { ObjectUploads } from '../upload/object-uploads.ts';
 import type { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
 
@@ -66,29 +67,6 @@ export const historyOfLog = (log: PartitionLog): LogHistory => ({
   startOffset: log.logStartOffset,
   endOffset: log.logEndOffset,
 });
-
-/**
- * Returns the objects that have valid records, newest first. `end` is the end of the records that no invalidation
- * affects.
- */
-function newestFirst(
-  objects: readonly RemoteObject[],
-  invalidations: readonly ListedInvalidation[],
-): { readonly object: RemoteObject; readonly end: number }[] {
-  return objects
-    .map((object) => {
-      const invalidation = invalidationOf(
-        object,
-        invalidations.filter(({ removed }) => removed === undefined),
-      );
-      return {
-        object,
-        end: invalidation === undefined ? object.endOffset : invalidFrom(invalidation, object),
-      };
-    })
-    .filter(({ object, end }) => end > object.baseOffset)
-    .sort((left, right) => right.object.leaderEpoch - left.object.leaderEpoch || right.end - left.end);
-}
 
 /**
  * True if the log lacks the records of the object below `end`. It is false if the log has records of a later epoch,
@@ -125,20 +103,30 @@ async function trailerOfIntact(
   return intact;
 }
 
-async function objectsOf(
-  { clusterId, calls }: ContinuationContext,
+/** Resolves to undefined without objects. */
+async function digestOf(
+  { clusterId, calls, invalidations }: ContinuationContext,
   { log, firstEpoch, endEpoch }: ContinuedLog,
-): Promise<RemoteObject[]> {
+  newestMax: number,
+): Promise<ObjectDigest | undefined> {
   const prefix = partitionPrefix(clusterId, log.topicId, log.partition);
-  const objects: RemoteObject[] = [];
-  // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
-  for await (const page of calls.objects(prefix, log.logStartOffset, 1_000))
-    objects.push(
-      ...page.filter(
-        ({ isWhole, leaderEpoch }) => isWhole && firstEpoch <= leaderEpoch && leaderEpoch < endEpoch,
-      ),
+  const listNotes = (): Promise<ListedInvalidation[]> => invalidations.list(log.topicId, log.partition);
+  let digest: ObjectDigest | undefined;
+  let steps = 0;
+  for await (const listed of calls.objectsInSteps(prefix, log.logStartOffset)) {
+    // `isWhole` is false if the size of an object differs from the size in its key. That object is damaged.
+    const objects = listed.filter(
+      ({ isWhole, leaderEpoch }) => isWhole && firstEpoch <= leaderEpoch && leaderEpoch < endEpoch,
     );
-  return objects;
+    if (objects.length === 0) continue;
+    digest ??= new ObjectDigest(await listNotes(), newestMax);
+    digest.add(objects);
+    steps++;
+  }
+  // The invalidations must be at least as new as the objects.
+  if (steps > 1 && JSON.stringify(await listNotes()) !== JSON.stringify(digest!.invalidations))
+    throw new ObjectStoreError('other', 'the invalidations have changed during the listing');
+  return digest;
 }
 
 /**
@@ -150,9 +138,7 @@ export async function findLostMarkers(
   continued: ContinuedLog,
 ): Promise<LostMarker[]> {
   const { log } = continued;
-  const objects = await objectsOf(context, continued);
-  if (objects.length === 0) return [];
-  const [newest] = newestFirst(objects, await context.invalidations.list(log.topicId, log.partition));
+  const newest = (await digestOf(context, continued, 1))?.newest[0];
   if (newest === undefined) return [];
   const { object, end } = newest;
   const isSameLog = lastRecordEpoch(historyOfLog(log)) === object.leaderEpoch && end <= log.logEndOffset;
@@ -166,7 +152,7 @@ export async function findLostMarkers(
 /** Finds the last gap that a deletion has left. `epochs` are those of the newest trailer, and begin at the log start of its leader. */
 async function lastPassedGap(
   context: ContinuationContext,
-  edges: readonly GapEdge<RemoteObject>[],
+  edges: readonly GapEdge<ObjectChain>[],
   epochs: readonly EpochStart[],
   invalidations: readonly ListedInvalidation[],
 ): Promise<number | undefined> {
@@ -174,7 +160,7 @@ async function lastPassedGap(
     if (wasPassed(edge, 0, invalidations)) return edge.offset;
     if (!wasPassed(edge, epochs[0]?.startOffset ?? 0, [])) continue;
     // An imported log may never have had epochs for its first records. Nobody has deleted those.
-    const trailer = await trailerOfIntact(context, edge.object);
+    const trailer = await trailerOfIntact(context, edge.object.last);
     if (trailer !== undefined && trailer.epochs.length > 0) return edge.offset;
   }
   return undefined;
@@ -186,12 +172,13 @@ async function lastPassedGap(
 export async function findContinuation(
   context: ContinuationContext,
   continued: ContinuedLog,
+  newestMax: number = bucketLimits.pageKeys,
 ): Promise<Continuation | undefined> {
   const { log, endEpoch } = continued;
-  const objects = await objectsOf(context, continued);
-  if (objects.length === 0) return undefined;
-  const invalidations = await context.invalidations.list(log.topicId, log.partition);
-  for (const { object, end } of newestFirst(objects, invalidations)) {
+  const digest = await digestOf(context, continued, newestMax);
+  if (digest === undefined) return undefined;
+  const { chains: objects, invalidations } = digest;
+  for (const { object, end } of digest.newest) {
     if (!lacks(log, object, end)) return undefined;
     const trailer = await trailerOfIntact(context, object);
     if (trailer === undefined) continue;
@@ -216,5 +203,5 @@ export async function findContinuation(
     const lostMarkers = end === object.endOffset ? markersAfter(trailer, end) : [];
     return { startOffset: runs[0]!.from as Offset, endOffset: end as Offset, epochs, lostMarkers };
   }
-  return undefined;
+  return digest.isCut ? findContinuation(context, continued, 8 * newestMax) : undefined;
 }
