@@ -9,14 +9,25 @@ import {
   isTransactionalBatch,
 } from '../../../common/protocol/record-batch.ts';
 import { scanBatches, type ScanOptions } from '../segment/batch-scan.ts';
-import { type EntryContext, type KeptPiece, piecePath, type EntryOnDisk } from './entry-files.ts';
+import {
+  type EntryContext,
+  type KeptPiece,
+  type KeptTransaction,
+  piecePath,
+  type EntryOnDisk,
+} from './entry-files.ts';
 import type { KeptDataBatch, KeptRead } from './kept-records.ts';
 import { hasData } from './segment-part.ts';
 
 /** Pieces have no index. So the reader remembers where this many reads have ended. */
 const placesMax = 64;
 
-function outcomeOfBatch({ transactions }: EntryOnDisk, batch: Uint8Array): KeptDataBatch['outcome'] {
+type BareRead = Omit<KeptRead, 'batches'> & { readonly batches: readonly Uint8Array[] };
+
+function outcomeOfBatch(
+  transactions: readonly KeptTransaction[],
+  batch: Uint8Array,
+): KeptDataBatch['outcome'] {
   if (!isTransactionalBatch(batch, 0)) return 'committed';
   const offset = batchBaseOffset(batch, 0);
   const id = batchProducerId(batch, 0);
@@ -25,6 +36,17 @@ function outcomeOfBatch({ transactions }: EntryOnDisk, batch: Uint8Array): KeptD
       producerId === id && firstOffset <= offset && offset <= lastOffset,
   );
   return found?.outcome ?? 'committed';
+}
+
+/** An entry may have many transactions, so those of the read are selected once. */
+function withOutcomes({ transactions }: EntryOnDisk, read: BareRead): KeptRead {
+  if (read.batches.length === 0) return { ...read, batches: [] };
+  const first = batchBaseOffset(read.batches[0]!, 0);
+  const last = batchBaseOffset(read.batches.at(-1)!, 0);
+  const near = transactions.filter(
+    ({ firstOffset, lastOffset }) => firstOffset <= last && first <= lastOffset,
+  );
+  return { ...read, batches: read.batches.map((bytes) => ({ bytes, outcome: outcomeOfBatch(near, bytes) })) };
 }
 
 function belongsTo({ cut }: EntryOnDisk, bytes: Uint8Array, start: number): boolean {
@@ -74,24 +96,24 @@ export class EntryReader {
       return { batches: [], nextOffset: piece.endOffset, damaged };
     }
     try {
-      return await this.#readPiece(file, { entry, piece, offset: from, bytesMax });
+      return withOutcomes(entry, await this.#readPiece(file, { entry, piece, offset: from, bytesMax }));
     } finally {
       file.close();
     }
   }
 
-  async #readPiece(file: DiskFile, { entry, piece, offset, bytesMax }: PieceRead): Promise<KeptRead> {
+  async #readPiece(file: DiskFile, { entry, piece, offset, bytesMax }: PieceRead): Promise<BareRead> {
     const place = this.#places.get(`${file.path}@${offset}`);
     const begin = place ?? { from: piece.from };
     const scan = scanBatches({ file, ...begin, to: piece.to, crc32c: this.#context.crc32c });
     const lastEpoch = entry.epochs.at(-1)!.epoch;
     const batchesEnd = batchesEndOf(entry, piece);
-    const batches: KeptDataBatch[] = [];
+    const batches: Uint8Array[] = [];
     let next = offset;
     let size = 0;
     // The first batch of a piece has its start offset. Until a batch reaches that offset, a gap is damage.
     let hasBegun = place !== undefined;
-    const damage = (reason: string, end = piece.endOffset): KeptRead => {
+    const damage = (reason: string, end = piece.endOffset): BareRead => {
       const damaged = { from: next, end, reason: `${file.path}: ${reason}` };
       return { batches, nextOffset: end, damaged };
     };
@@ -120,8 +142,7 @@ export class EntryReader {
       size += length;
       next = overshoots && batchesEnd === undefined ? piece.endOffset : lastOffset + 1;
       if (!hasData(bytes, start) || !belongsTo(entry, bytes, start)) continue;
-      const batch = bytes.slice(start, start + length);
-      batches.push({ bytes: batch, outcome: outcomeOfBatch(entry, batch) });
+      batches.push(bytes.slice(start, start + length));
     }
     if (step.value.kind === 'invalid' && next < piece.endOffset) return damage(step.value.reason);
     if (step.value.position < piece.to && next < piece.endOffset) return damage('it ends early');

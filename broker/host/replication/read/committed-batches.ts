@@ -1,9 +1,8 @@
 // Reads data batches from a log of this broker, without markers and empty batches.
 
-import { abortedBetween } from '../../../log/read/log-reader.ts';
+import { abortedIn, nextOffsetOf } from '../../../log/read/log-reader.ts';
 import type { ReadRange, ReadResult } from '../../../log/read/read-result.ts';
 import { releaseChunks } from '../../../../common/base/chunk.ts';
-import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import {
   batchBaseOffset,
@@ -30,22 +29,17 @@ export interface BatchRun {
 
 const readBytes = 262_144;
 
-/** One read, prepared before it begins. */
-interface PlannedRead {
-  readonly range: ReadRange;
-  /** The aborted transactions that the segments know. A download brings its own. */
-  readonly abortedOnDisk: readonly AbortedTxn[];
-}
-
 /** Reads about `readBytes` from the start of the range. Rejects with DiskError and CorruptLogError. */
 export async function readBatches(
   readPath: ReadPath,
   log: PartitionLog,
   wanted: BatchRange,
 ): Promise<BatchRun> {
-  const plan = planRead(log, wanted);
-  if (plan === undefined) return emptyRun(wanted);
-  return runOf(await readPath.read(log, plan.range), plan, wanted);
+  const range = rangeOf(log, wanted);
+  if (range === undefined) return emptyRun(wanted);
+  const read = readPath.read(log, range);
+  const run = runOf(log, read instanceof Promise ? await read : read, range.offset, wanted);
+  return run ?? readBatches(readPath, log, wanted);
 }
 
 /** Like `readBatches`, but does not wait for the bucket. The download goes on, and a later call gets the batches. */
@@ -54,10 +48,12 @@ export async function pollBatches(
   log: PartitionLog,
   wanted: BatchRange,
 ): Promise<BatchRun | 'downloading'> {
-  const plan = planRead(log, wanted);
-  if (plan === undefined) return emptyRun(wanted);
-  const read = await readPath.poll(log, plan.range);
-  return read === 'downloading' ? read : runOf(read, plan, wanted);
+  const range = rangeOf(log, wanted);
+  if (range === undefined) return emptyRun(wanted);
+  const read = readPath.poll(log, range);
+  if (read === 'downloading') return read;
+  const run = runOf(log, read instanceof Promise ? await read : read, range.offset, wanted);
+  return run ?? pollBatches(readPath, log, wanted);
 }
 
 const emptyRun = ({ from, limit }: BatchRange): BatchRun => ({
@@ -66,23 +62,29 @@ const emptyRun = ({ from, limit }: BatchRange): BatchRun => ({
 });
 
 /** Returns undefined if the log has no offset of the range. */
-function planRead(log: PartitionLog, { from, limit, isCommitted }: BatchRange): PlannedRead | undefined {
+function rangeOf(log: PartitionLog, { from, limit }: BatchRange): ReadRange | undefined {
   const offset = Math.max(from, log.logStartOffset);
   if (offset >= limit) return undefined;
-  return {
-    // Read up to the end of the log: an empty batch that compaction has left may begin below `limit` and end above it.
-    range: { offset, limitOffset: log.writtenOffset, maxBytes: readBytes, minOneBatch: true },
-    // Get the aborted transactions first: during the read, compaction may replace a segment together with its transaction index.
-    abortedOnDisk: isCommitted ? abortedBetween(log, offset, limit) : [],
-  };
+  // Read up to the end of the log: an empty batch that compaction has left may begin below `limit` and end above it.
+  return { offset, limitOffset: log.writtenOffset, maxBytes: readBytes, minOneBatch: true };
 }
 
-/** Copies the wanted batches, and releases the memory of the read. */
-function runOf(read: ReadResult, plan: PlannedRead, { limit, isCommitted }: BatchRange): BatchRun {
+/** Copies the wanted batches, and releases the memory of the read. Returns undefined if it must be repeated. */
+function runOf(
+  log: PartitionLog,
+  read: ReadResult,
+  offset: number,
+  { limit, isCommitted }: BatchRange,
+): BatchRun | undefined {
   const { parts, chunks } = read;
-  const aborted = isCommitted ? (read.aborted ?? plan.abortedOnDisk) : [];
+  // A segment that was removed during the read has lost its list of aborted transactions.
+  if (isCommitted && (offset < log.logStartOffset || read.end?.segment.removed === true)) {
+    releaseChunks(chunks);
+    return log.closed ? { batches: [], nextOffset: offset } : undefined;
+  }
+  const aborted = isCommitted && read.bytes > 0 ? abortedIn(log, read, offset, nextOffsetOf(parts)) : [];
   const batches: Uint8Array[] = [];
-  let nextOffset = plan.range.offset;
+  let nextOffset = offset;
   for (const bytes of parts)
     for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
       nextOffset = Math.min(batchLastOffset(bytes, at) + 1, limit);
