@@ -370,7 +370,7 @@ export const replicaLimits: Readonly<
 > = {
   /** Partitions of one Produce request that are appended and written before other requests are served again. */
   appendsPerTurn: 128,
-  /** Logs that one turn creates or drops at once. Further ones wait for the budget of later turns. A drop renames a folder. */
+  /** Logs that one turn creates or drops at once. Further ones wait for the budget of later turns. A drop counts once for each segment. */
   logChangesPerTurn: 100,
   /** Logs that get their folder, with their first write, before other requests are served again. */
   newFoldersPerTurn: 32,

@@ -155,7 +155,7 @@ export abstract class CoordinatorShard<
   }
 
   async #load(): Promise<void> {
-    const { logger, clock, readPath } = this.#dependencies;
+    const { logger, clock, readPath, timers } = this.#dependencies;
     const { log } = this.partition.stored;
     if (this.#state === 'closed') return;
     assert(this.#machine === undefined, 'an active shard is not loaded again');
@@ -163,7 +163,7 @@ export abstract class CoordinatorShard<
     const began = clock.monotonic();
     const machine = this.newMachine();
     try {
-      await replayLog(log, readPath, this.replayInto(machine));
+      await replayLog(log, readPath, timers.budget, this.replayInto(machine));
     } catch (error) {
       if (!(error instanceof Error) || error.name === 'AssertionError') throw error;
       if (!log.closed) this.#fail(`the log cannot be loaded: ${error.message}`);

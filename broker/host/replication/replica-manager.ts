@@ -415,8 +415,9 @@ export class ReplicaManager {
     const { stored } = replica;
     const reason = mayBeLast ? 'unchecked-replica' : leavingLogReason(replica, topic.image, this.#rules);
     // A damaged copy stays as a stray folder: the others may be damaged too, in other places.
-    this.#logChanges.run(() =>
-      this.store.drop(stored, reason, () => this.#onLeft(topic, index), stored.log.isDamaged),
+    this.#logChanges.run(
+      () => this.store.drop(stored, reason, () => this.#onLeft(topic, index), stored.log.isDamaged),
+      stored.log.segments.length,
     );
   }
 
@@ -485,7 +486,7 @@ export class ReplicaManager {
       this.#logChanges.run(() => {
         drop(replica.stored);
         this.#roles.end(replica);
-      });
+      }, replica.stored.log.segments.length);
     }
     this.#logChanges.run(() => {
       for (const stored of store.leaving) if (stored.log.topicId === id && !stored.log.closed) drop(stored);

@@ -21,13 +21,15 @@ export class SlicedWork {
     this.#stepsPerTurn = stepsPerTurn;
   }
 
-  run(step: Step): void {
+  /** A long step counts as `weight` steps of its turn. */
+  run(step: Step, weight = 1): void {
     if (this.#queue.length > 0 || this.#stepsInTurn >= this.#stepsPerTurn) {
       this.#queue.push(step);
       if (!this.#isWorking) void this.#work();
       return;
     }
-    if (this.#stepsInTurn++ === 0) this.#timers.atEndOfTurn(this.#onEndOfTurn);
+    if (this.#stepsInTurn === 0) this.#timers.atEndOfTurn(this.#onEndOfTurn);
+    this.#stepsInTurn += weight;
     step(false);
   }
 

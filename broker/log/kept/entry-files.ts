@@ -7,6 +7,7 @@ import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import { type Disk, DiskError } from '../../../common/port/disk.ts';
 import type { Logger } from '../../../common/port/logger.ts';
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import type { KeepingReason } from '../../core/removal/reasons.ts';
 import type { StartMoves } from '../../core/removal/source-start.ts';
 import { readFileIfAny, replaceFile } from '../files/atomic-file.ts';
@@ -140,14 +141,15 @@ function entryBytesIn(disk: Disk, folder: string): Uint8Array | undefined {
   }
 }
 
-/** An entry that cannot be decoded stays on the disk, with a warning. Throws DiskError. */
-export function readEntries(context: EntryContext): FoundEntries {
+/** An entry that cannot be decoded stays on the disk, with a warning. Rejects with DiskError. */
+export async function readEntries(context: EntryContext, budget: WorkBudget): Promise<FoundEntries> {
   const { disk, directory, crc32c, logger } = context;
   const entries: EntryOnDisk[] = [];
   const incomplete: string[] = [];
   const root = `${directory}/${keptFolderName}`;
   for (const { name, directory: isFolder } of disk.exists(root) ? disk.list(root) : []) {
     if (!isFolder) continue;
+    if (budget.isSpent()) await budget.nextSlice();
     const folder = entryFolder(context, name);
     const bytes = entryBytesIn(disk, folder);
     const entry = bytes && decodeEntry(bytes, crc32c);
@@ -161,9 +163,9 @@ export function readEntries(context: EntryContext): FoundEntries {
   return { entries: entries.sort((left, right) => left.keptAtMs - right.keptAtMs), incomplete };
 }
 
-/** Deletes the oldest entry of a data folder whose logs are not open. Returns false if there is none. Throws DiskError. */
-export function removeOldestEntry(context: EntryContext): boolean {
-  const { entries, incomplete } = readEntries(context);
+/** Deletes the oldest entry of a data folder whose logs are not open. Resolves to false without one. Rejects with DiskError. */
+export async function removeOldestEntry(context: EntryContext, budget: WorkBudget): Promise<boolean> {
+  const { entries, incomplete } = await readEntries(context, budget);
   for (const folder of incomplete) context.disk.removeDirectory(folder);
   const [oldest] = entries;
   if (oldest === undefined || incomplete.length > 0) return incomplete.length > 0;

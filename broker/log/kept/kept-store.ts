@@ -9,6 +9,7 @@ import type { TopicId } from '../../../common/base/brand.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { DiskError, isNoSpace } from '../../../common/port/disk.ts';
 import type { Random } from '../../../common/port/random.ts';
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import type { KeptRange } from '../../core/removal/reasons.ts';
 import { standsOut } from '../../core/removal/source-start.ts';
 import { stopping } from '../disk-health.ts';
@@ -35,7 +36,11 @@ import { type RangeWithCut, withSplitTransactions } from './split-transactions.t
 
 /** The parts of `LogStore` that kept records use. */
 interface KeepingStore {
-  readonly context: EntryContext & { readonly clock: Clock; readonly random: Random };
+  readonly context: EntryContext & {
+    readonly clock: Clock;
+    readonly random: Random;
+    readonly budget: WorkBudget;
+  };
   readonly deletions: ScheduledDeletions;
   readonly isClosed: boolean;
   endOfTurn(): void;
@@ -89,9 +94,9 @@ export class KeptStore implements KeptRecords {
     this.#reader = new EntryReader(store.context);
   }
 
-  /** Call it before the logs are recovered. Throws DiskError. */
-  load(): void {
-    const { entries, incomplete } = readEntries(this.#context);
+  /** Call it before the logs are recovered. Rejects with DiskError. */
+  async load(): Promise<void> {
+    const { entries, incomplete } = await readEntries(this.#context, this.#store.context.budget);
     for (const entry of entries) this.#set(entry);
     this.#store.deletions.addFolders(incomplete, 0);
   }

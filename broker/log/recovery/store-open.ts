@@ -325,7 +325,7 @@ async function openFolders(opening: Opening): Promise<void> {
     .filter((entry) => isDeletedFolder(entry.name))
     .map((entry) => `${directory}/${entry.name}`);
   opening.store.deletions.addFolders(deleted, 0);
-  if (names.some(({ name }) => name === keptFolderName)) opening.store.kept.load();
+  if (names.some(({ name }) => name === keptFolderName)) await opening.store.kept.load();
   const kept = names.filter((entry) => !isDeletedFolder(entry.name));
   opening.options.onStep?.(
     () => `opening the logs: ${opening.scanned.size} of about ${kept.length} are checked`,

@@ -46,6 +46,8 @@ export class LossFollower {
   readonly #options: LossFollowerOptions;
   /** The groups that may have unchecked offsets. A shard is here while its loop runs. */
   readonly #work = new Map<GroupShard, Set<string>>();
+  /** A failover loads many shards, and they need not all visit each partition. */
+  readonly #withoutLoss = new WeakSet<TopicImage>();
 
   constructor(options: LossFollowerOptions) {
     this.#options = options;
@@ -56,7 +58,7 @@ export class LossFollower {
   onLoaded(shard: GroupShard): void {
     let hasLoss = false;
     for (const topic of this.#options.metadata.image().topics.visibleById.values())
-      if (this.#observeLosses(topic)) hasLoss = true;
+      if (!this.#withoutLoss.has(topic) && this.#observeLosses(topic)) hasLoss = true;
     if (hasLoss) this.#checkAll(shard);
   }
 
@@ -69,6 +71,8 @@ export class LossFollower {
         this.ages.observe(topic.id, index, leaderEpoch);
         hasLoss = true;
       }
+    if (hasLoss) this.#withoutLoss.delete(topic);
+    else this.#withoutLoss.add(topic);
     return hasLoss;
   }
 
