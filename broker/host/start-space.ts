@@ -25,7 +25,7 @@ export async function withSpace<Result>(
       if (!isNoSpace(error instanceof LogDirError ? error.cause : error)) throw error;
       if (removeReserve(ports.disk, `${directory}/${metadataFolderName}`))
         ports.logger.warn('the disk is full; the start uses the reserve of the metadata log', { directory });
-      else if (!removeOldestEntry({ ...ports, directory })) throw error;
+      else if (!(await removeOldestEntry({ ...ports, directory }, ports.timers.budget))) throw error;
     }
   }
 }

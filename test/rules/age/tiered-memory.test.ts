@@ -43,8 +43,7 @@ test('an unclean election and the deletion of a restored topic hold no memory fo
     await takePoint(fixture);
     loseAll(fixture);
     await restore(fixture);
-    const notes = (): string[] =>
-      fixture.bucket.keys().filter((key) => key.includes('other-owner'));
+    const notes = (): string[] => fixture.bucket.keys().filter((key) => key.includes('other-owner'));
     const deletion = await bytesPerKey(fixture, prefix.replace(/0\/$/, ''), async () => {
       await admin.deleteTopic();
       while (notes().length === 0) await fixture.sleep(1_000);

@@ -59,7 +59,7 @@ export interface Garbage {
 }
 
 /** The kept objects with the same leader epoch and period. */
-export interface KeptRange extends ValidOffsets {
+export interface KeptObjectGroup extends ValidOffsets {
   readonly count: number;
   readonly leaderEpoch: number;
   readonly sinceMs: number;
@@ -85,7 +85,7 @@ export class KeepingJudge {
   readonly #leaderEpoch: number;
   /** The losses of the partition whose period has not ended. */
   readonly #losses: readonly PossibleLoss[];
-  readonly #kept = new Map<string, KeptRange>();
+  readonly #kept = new Map<string, KeptObjectGroup>();
   /** The invalidations of the partition. They are listed only when an object needs them. */
   #invalidations: readonly ListedInvalidation[] | undefined;
   /** The invalidations that the log demands, but that the bucket does not have. */
@@ -106,7 +106,7 @@ export class KeepingJudge {
   }
 
   /** The kept objects that an administrator should know of. */
-  get reported(): KeptRange[] {
+  get reported(): KeptObjectGroup[] {
     return [...this.#kept.values()].filter(({ isRoutine }) => !isRoutine);
   }
 
