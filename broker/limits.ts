@@ -313,8 +313,6 @@ export interface BucketLimits {
   readonly restoredPendingBytesMax: number;
   /** A put that seemed to fail, or one of a former leader, may still create an object. A listing after this time finds it. */
   readonly lateRequestMs: number;
-  /** Keys in a page of a partition's listing. A leader deletes about as many objects before it lists again. */
-  readonly pageKeys: number;
 }
 
 export const bucketLimits: BucketLimits = {
@@ -326,7 +324,6 @@ export const bucketLimits: BucketLimits = {
   diskPercentMax: 80,
   restoredPendingBytesMax: 128 << 20,
   lateRequestMs: 3_600_000,
-  pageKeys: 1_000,
 };
 
 /** The limits of a process with this memory limit. They take less than half of it, with the free memory of the pool. */

@@ -9,7 +9,7 @@ import { metadataFolderName } from './metadata-log/metadata-folder.ts';
 import { removeReserve } from './metadata-log/metadata-reserve.ts';
 
 interface DataFolder {
-  readonly ports: Pick<BrokerPorts, 'disk' | 'logger' | 'crc32c'>;
+  readonly ports: Pick<BrokerPorts, 'disk' | 'logger' | 'crc32c' | 'timers'>;
   readonly directory: string;
 }
 

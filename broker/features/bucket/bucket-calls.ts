@@ -10,7 +10,7 @@ import {
 } from '../../../common/port/object-store.ts';
 import { keyBefore, parseObjectKey, type RemoteObject } from './rules/object-key.ts';
 import { type DestroyingReason, keepsRecords } from '../../core/removal/reasons.ts';
-import { bucketLimits } from '../../limits.ts';
+import { listingLimits } from './rules/listing-limits.ts';
 import type { BrokerPorts } from '../../ports.ts';
 
 type Operation = 'put' | 'get' | 'list' | 'delete';
@@ -107,7 +107,7 @@ export class BucketCalls {
   /** Like `objects`, for a listing of any length. It yields small parts of the pages, and pauses by the budget. */
   async *objectsInSteps(prefix: string, offset: number): AsyncGenerator<ListedRemoteObject[]> {
     const { budget } = this.#ports.timers;
-    for await (const page of this.objects(prefix, offset, bucketLimits.pageKeys))
+    for await (const page of this.objects(prefix, offset, listingLimits.pageKeys))
       for (let at = 0; at < page.length; at += objectsPerStep) {
         if (page.length > objectsPerStep && budget.isSpent()) await budget.nextSlice();
         yield page.slice(at, at + objectsPerStep);

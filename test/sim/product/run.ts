@@ -1,5 +1,5 @@
 /** Runs the whole product. The seed selects its features, the faults, and the actions of the administrator. */
-import { bucketLimits } from '../../../broker/limits.ts';
+import { listingLimits } from '../../../broker/features/bucket/rules/listing-limits.ts';
 import { type Run, runUnderFaults } from '../world/run-under-faults.ts';
 import { Account } from './account/account.ts';
 import { holdingsOf } from './account/holdings.ts';
@@ -17,7 +17,7 @@ export interface ProductRun extends Run {
   readonly cases: ReadonlyMap<string, number>;
 }
 
-const { pageKeys } = bucketLimits;
+const { pageKeys } = listingLimits;
 const runMsMax = 1_800_000;
 
 async function administer({ desk, setup, prng, world, note, count }: ProductCluster): Promise<void> {
@@ -60,14 +60,14 @@ export async function run(seed: number, words: readonly string[] = []): Promise<
     if (setup.features.has(fileRanges))
       world.fileRanges = { prng: new Prng(seed), evictionChance: 0.05, count };
     // With small pages, short logs are listed like long ones.
-    Object.assign(bucketLimits, { pageKeys: seed % 4 === 0 ? 2 : pageKeys });
+    Object.assign(listingLimits, { pageKeys: seed % 4 === 0 ? 2 : pageKeys });
     const parts = { world, note, count, sent: new SentValues(), account: new Account() };
     return setup.features.has('mirror') ? runTwoClusters(parts, setup) : runOneCluster(parts, setup);
   };
   try {
     return { ...(await runUnderFaults(seed, replayOf(seed, words), story, runMsMax)), cases };
   } finally {
-    Object.assign(bucketLimits, { pageKeys });
+    Object.assign(listingLimits, { pageKeys });
   }
 }
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { invalidationKey } from '../../../broker/features/bucket/rules/invalidation.ts';
 import { objectKey, parseObjectKey } from '../../../broker/features/bucket/rules/object-key.ts';
-import { bucketLimits } from '../../../broker/limits.ts';
+import { listingLimits } from '../../../broker/features/bucket/rules/listing-limits.ts';
 import { eraseAndElect } from './election-fixture.ts';
 import { createLongLog, managerOf, restartLeader } from './long-log-fixture.ts';
 import { scenario, type TieredFixture } from './tiered-fixture.ts';
@@ -13,15 +13,15 @@ function longScenario(title: string, play: (fixture: TieredFixture, prefix: stri
   scenario(
     title,
     async (fixture) => {
-      const { pageKeys } = bucketLimits;
-      Object.assign(bucketLimits, { pageKeys: 10 });
+      const { pageKeys } = listingLimits;
+      Object.assign(listingLimits, { pageKeys: 10 });
       try {
         const prefix = await createLongLog(fixture, count);
         await restartLeader(fixture);
         await fixture.cluster.until(() => managerOf(fixture).summary !== undefined);
         await play(fixture, prefix);
       } finally {
-        Object.assign(bucketLimits, { pageKeys });
+        Object.assign(listingLimits, { pageKeys });
       }
     },
     ({ cluster }) => cluster.settings.push('caudal.kept.records.ms=1'),

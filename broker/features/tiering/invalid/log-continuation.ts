@@ -32,7 +32,7 @@ import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BucketCalls } from '../../bucket/bucket-calls.ts';
 import type { BucketCheck } from '../../bucket/bucket-check.ts';
 import { downloadIntact } from '../../bucket/intact-download.ts';
-import { bucketLimits } from '../../../limits.ts';
+import { listingLimits } from '../../bucket/rules/listing-limits.ts';
 import { type ObjectChain, ObjectDigest } from '../rules/object-digest.ts';
 import type { ObjectUploads } from '../upload/object-uploads.ts';
 import type { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
@@ -172,7 +172,7 @@ async function lastPassedGap(
 export async function findContinuation(
   context: ContinuationContext,
   continued: ContinuedLog,
-  newestMax: number = bucketLimits.pageKeys,
+  newestMax: number = listingLimits.pageKeys,
 ): Promise<Continuation | undefined> {
   const { log, endEpoch } = continued;
   const digest = await digestOf(context, continued, newestMax);

@@ -12,7 +12,7 @@ import { ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
 import { removalNotes, sourceStartRule } from '../../bucket/rules/removal-notes.ts';
 import { validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
-import { bucketLimits } from '../../../limits.ts';
+import { listingLimits } from '../../bucket/rules/listing-limits.ts';
 import type { LeaderObjectManager } from '../upload/leader-object-manager.ts';
 import type { ObjectManagerContext } from '../upload/managed-partition.ts';
 
@@ -40,7 +40,7 @@ async function firstKeptOffset(
   };
   for await (const objects of calls.objectsInSteps(prefix, log.logStartOffset)) {
     // Too few later bytes keep more objects, and never fewer.
-    if (passed.length >= bucketLimits.pageKeys) judgePassed(summary.bytesMinFrom(listedEnd));
+    if (passed.length >= listingLimits.pageKeys) judgePassed(summary.bytesMinFrom(listedEnd));
     const history = log.epochs.starts;
     for (const object of objects) {
       const valid = validOffsets(object, history, log.logStartOffset);

@@ -11,7 +11,7 @@
 // The *confirmed start* is the log start offset that every replica which can be elected has reached.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import { bucketLimits } from '../../../limits.ts';
+import { listingLimits } from '../../bucket/rules/listing-limits.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import { ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
 import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
@@ -106,14 +106,14 @@ export class ObjectSorter {
     const { history, logStartOffset, confirmedStart, isDamaged } = this.#rules;
     const survey = this.#survey;
     const { endOffset } = object;
-    if (endOffset <= confirmedStart && !isKept && survey.garbage.length < bucketLimits.pageKeys) {
+    if (endOffset <= confirmedStart && !isKept && survey.garbage.length < listingLimits.pageKeys) {
       survey.garbage.push(object);
       return undefined;
     }
     if (!isKept) survey.firstEnd = Math.min(survey.firstEnd, endOffset);
     const valid = validOffsets(object, history, logStartOffset);
     if (valid === undefined) {
-      if (!isKept && endOffset > logStartOffset && this.#invalid.length <= bucketLimits.pageKeys)
+      if (!isKept && endOffset > logStartOffset && this.#invalid.length <= listingLimits.pageKeys)
         this.#invalid.push(object);
       return undefined;
     }
@@ -136,7 +136,7 @@ export class ObjectSorter {
     // If the valid objects have a gap, the leader epochs of the log may be wrong. Invalid objects could then be the only
     // place of the records, so they stay.
     const isWhole = survey.summary.gaps(logStartOffset, log.localStartOffset).length === 0;
-    if (deletesInvalid && isWhole) survey.garbage.push(...invalid.splice(0, bucketLimits.pageKeys));
+    if (deletesInvalid && isWhole) survey.garbage.push(...invalid.splice(0, listingLimits.pageKeys));
     survey.hasInvalid = invalid.length > 0 && isWhole;
     return survey;
   }

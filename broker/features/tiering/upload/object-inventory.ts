@@ -23,7 +23,7 @@ import { DeletionDelay } from '../rules/deletion-delay.ts';
 import type { Garbage } from '../rules/keeping-judge.ts';
 import { type EndsResult, type ListingKind, ListingSchedule } from '../rules/listing-schedule.ts';
 import type { ObjectSurvey } from '../rules/object-sorter.ts';
-import { bucketLimits } from '../../../limits.ts';
+import { listingLimits } from '../../bucket/rules/listing-limits.ts';
 import type { ManagedPartition, ObjectManagerContext } from './managed-partition.ts';
 
 /** The knowledge of a leader about its objects. */
@@ -182,7 +182,7 @@ export class ObjectInventory {
     });
     if (kind !== 'ends') return kind;
     // One request lists all objects of a short log.
-    const isShort = this.#cleared === undefined && this.#objectCount < bucketLimits.pageKeys;
+    const isShort = this.#cleared === undefined && this.#objectCount < listingLimits.pageKeys;
     return isShort || !mayWrite() ? 'whole' : 'ends';
   }
 
@@ -227,7 +227,7 @@ export class ObjectInventory {
       hasInvalid,
       innerKeptSinceMs: kept.keptSinceMs(confirmedStart),
       hasLosses: kept.hasLosses || kept.count > 0 || leader.isUnclean,
-      pages: Math.floor(summary.objects / bucketLimits.pageKeys),
+      pages: Math.floor(summary.objects / listingLimits.pageKeys),
     };
     // A put of the former leader may still arrive, so the first listing is repeated later.
     const mayBeLate =

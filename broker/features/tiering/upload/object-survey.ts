@@ -6,7 +6,7 @@
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import { bucketLimits } from '../../../limits.ts';
+import { listingLimits } from '../../bucket/rules/listing-limits.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
@@ -94,7 +94,7 @@ export class ObjectSurveyor {
       await this.#sort(objects);
       if (this.#hasEnded) break;
       keys += objects.length;
-      if (keys < bucketLimits.pageKeys) continue;
+      if (keys < listingLimits.pageKeys) continue;
       keys = 0;
       if (!this.#sorter.hasForeign) await afterPage?.(objects.at(-1)!.endOffset);
     }
