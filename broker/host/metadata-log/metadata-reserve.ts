@@ -20,6 +20,8 @@ export class MetadataReserve {
   /** Allocates the reserve if needed. A disk without room for it is no error. */
   async take(): Promise<void> {
     if (this.#bytes === 0 || this.#disk.exists(this.#path)) return;
+    // A start may just have released it. The checkpoints then need that space, so that records can be deleted.
+    if (this.#disk.space(this.#folder).freeBytes < 2 * this.#bytes) return;
     try {
       const file = await this.#disk.preallocate(this.#path, this.#bytes);
       file.close();
