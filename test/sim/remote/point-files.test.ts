@@ -74,3 +74,28 @@ scenario(
     await assertRestores(fixture, fixture.values.slice(0, 8));
   },
 );
+
+scenario(
+  'a point lists the copies once, and again only if it deletes the point before it',
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
+    await cluster.create(orders, [1]);
+    await cluster.create('lonely', [3]);
+    const counts: number[] = [];
+    let listings = 0;
+    bucket.onRequest = (_, key) => void (listings += Number(key.endsWith('/copies/')));
+    for (let points = 0; points < 3; points++) {
+      await fixture.write(1);
+      await takePoint(fixture);
+      await fixture.sleep(1_000);
+      counts.push(listings);
+      // The next points are not complete, so only the newest of them stays.
+      if (points === 0) await cluster.stop(3);
+    }
+    assert.deepEqual(counts, [1, 2, 4]);
+    assert.deepEqual(
+      keysIn(fixture, 'copies').map((key) => key.split('-').at(-2)),
+      ['1', '3'],
+    );
+  },
+);

@@ -30,7 +30,8 @@ import { PointSchedule } from '../rules/points/point-schedule.ts';
 import { claimBucket } from './give-back.ts';
 import { PointSurvey, type SurveyContext } from './point-survey.ts';
 import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
-import { checkPointFiles } from '../../bucket/points/file-check.ts';
+import { checkPointFiles, type FileCheck } from '../../bucket/points/file-check.ts';
+import { mapInSteps } from '../../../../common/protocol/steps/steps.ts';
 
 export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'> {
   readonly controller: ControllerGate;
@@ -48,6 +49,12 @@ export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'>
   readonly isActive: () => boolean;
   /** Waits until the cluster may write objects, or resolves to the reason why it cannot. */
   readonly writeProblem: () => Promise<string | undefined>;
+}
+
+/** The newest intact point, compared with a listing of the point files. */
+interface PreviousPoint extends Pick<FileCheck, 'destroyed' | 'unnamed'> {
+  readonly key: string;
+  readonly partitions: readonly SavedLog[];
 }
 
 class PointError extends Error {
@@ -169,8 +176,13 @@ export class PointDriver {
     // Partitions with an earlier time count as failed, so the time must rise even if the clock does not.
     const timeMs = Math.max(Math.floor(ports.clock.wall()), lastTimeMs + 1, (points.at(-1)?.timeMs ?? 0) + 1);
     const id = pointId(owner, number);
-    const { previous, destroyed } = await this.#previous(points);
-    const surveyed = await new PointSurvey({ ...this.#options, requireActive }, id, timeMs, previous).run();
+    const previous = await this.#previous(points);
+    const surveyed = await new PointSurvey(
+      { ...this.#options, requireActive },
+      id,
+      timeMs,
+      previous.partitions,
+    ).run();
     const writer = writerFrom(configs, metadata.image(), {
       owner: ownerOfPoint({ id }),
       sinceMs: ownerSinceMs,
@@ -193,7 +205,7 @@ export class PointDriver {
     ports.logger[failedPartitions === 0 ? 'info' : 'warn']('a restore point is written', fields);
     // Ownership is checked again before deletions, because a restore that has begun meanwhile needs the older point files.
     ownership.judge(await store.list(id));
-    if (ownership.problem === undefined) await this.#deleteOthers([...points, written], point, destroyed);
+    if (ownership.problem === undefined) await this.#deleteOthers([...points, written], point, previous);
     return 'written';
   }
 
@@ -201,9 +213,7 @@ export class PointDriver {
    * Returns the partitions of the newest intact point. A partition with a missing point file is left out, so that it is
    * copied again.
    */
-  async #previous(
-    points: readonly ListedPoint[],
-  ): Promise<{ previous: SavedLog[]; destroyed: ReadonlySet<string> }> {
+  async #previous(points: readonly ListedPoint[]): Promise<PreviousPoint> {
     const { store, ports } = this.#options;
     const report = ({ key }: ListedPoint): void =>
       ports.logger.error('a restore point is damaged; the next one replaces it', { key });
@@ -213,11 +223,12 @@ export class PointDriver {
         report(listed);
         continue;
       }
-      const { lastLost, destroyed } = await checkPointFiles(store, point.partitions);
+      const { lastLost, ...files } = await checkPointFiles(store, point.partitions);
       if (lastLost.size > 0) report(listed);
-      return { previous: point.partitions.filter((saved) => !lastLost.has(partitionKey(saved))), destroyed };
+      const partitions = point.partitions.filter((saved) => !lastLost.has(partitionKey(saved)));
+      return { key: listed.key, partitions, ...files };
     }
-    return { previous: [], destroyed: new Set() };
+    return { key: '', partitions: [], ...(await checkPointFiles(store, [])) };
   }
 
   /**
@@ -227,7 +238,7 @@ export class PointDriver {
   async #deleteOthers(
     points: readonly ListedPoint[],
     newest: RestorePoint,
-    destroyed: ReadonlySet<string>,
+    previous: PreviousPoint,
   ): Promise<void> {
     const { store, review, ports, config, catalog, metadata } = this.#options;
     const last = points.at(-1)!;
@@ -244,7 +255,7 @@ export class PointDriver {
         metadata.image(),
         ports.clock.wall() - config().caudalRemoteDeletedTopicsMs,
       ),
-      ...(await review.run(intact, destroyed)),
+      ...(await review.run(intact, previous.destroyed)),
     ];
     const pruning = pruningOf(listing, needed, this.#unreadKeys);
     this.#unreadKeys = pruning.unreadKeys;
@@ -255,6 +266,11 @@ export class PointDriver {
         (key) => store.delete(key),
       );
     await deleteAll(pruning.pointKeys);
+    // While the previous point stays, only files that it does not name can go. That saves a second listing.
+    if (previous.unnamed !== undefined && !pruning.pointKeys.includes(previous.key)) {
+      const needless = mapInSteps(previous.unnamed, (key) => (pruning.isNeedless(key) ? key : []));
+      return deleteAll((await store.inSlices(needless)).flat());
+    }
     await store.visitPointFiles((files) => deleteAll(files.map(({ key }) => key).filter(pruning.isNeedless)));
   }
 }

@@ -8,6 +8,7 @@ import { clusterPrefix, partitionPrefix, type RemoteObject } from '../../bucket/
 import type { RestoreRun } from './restore-run.ts';
 import { type JoinedObject, joinObjects } from '../rules/restore/joined-objects.ts';
 import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
+import { copyOfKey } from '../../bucket/points/file-check.ts';
 
 type ListingAccess = Pick<RestoreRun, 'calls' | 'retry'>;
 
@@ -76,7 +77,8 @@ export const listObjects = (
     let highestEpoch = -1;
     for await (const page of run.calls.objects(prefix, from, 1_000)) {
       for (const { leaderEpoch } of page) highestEpoch = Math.max(highestEpoch, leaderEpoch);
-      objects.push(...joinObjects(withDamaged ? page : page.filter(({ isWhole }) => isWhole), edges));
+      for (const entry of joinObjects(withDamaged ? page : page.filter(({ isWhole }) => isWhole), edges))
+        objects.push({ ...entry, key: copyOfKey(entry.key) });
       if (budget.isSpent()) await budget.nextSlice();
     }
     return { objects, highestEpoch };

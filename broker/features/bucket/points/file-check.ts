@@ -12,7 +12,14 @@ export interface FileCheck {
   readonly lastLost: ReadonlyMap<string, SavedPartitionFile>;
   /** The keys of the files that `caudal kept destroy` has replaced by empty objects. */
   readonly destroyed: ReadonlySet<string>;
+  /** The keys of the files that none of the partitions names. Undefined if there are too many to remember. */
+  readonly unnamed: ReadonlySet<string> | undefined;
 }
+
+const unnamedMax = 50_000;
+
+/** A listed key may be a slice of the text of its whole page, and would keep that text in memory. */
+export const copyOfKey = (key: string): string => key.split('').join('');
 
 /** With `topicId`, it lists only the files of that topic. Rejects with ObjectStoreError. */
 export async function checkPointFiles(
@@ -23,10 +30,12 @@ export async function checkPointFiles(
   const named = new NamedFiles(store.clusterId, partitions);
   const isListed = new Map(partitions.map((saved) => [saved, new Uint8Array(saved.files.length)]));
   const destroyed = new Set<string>();
+  const unnamed = new Set<string>();
   await store.visitPointFiles((objects) => {
     for (const { key, bytes } of objects) {
-      if (bytes === 0) destroyed.add(key);
+      if (bytes === 0) destroyed.add(copyOfKey(key));
       const found = named.find(key);
+      if (found === undefined && unnamed.size <= unnamedMax) unnamed.add(copyOfKey(key));
       if (found?.file.bytes === bytes) isListed.get(found.saved)![found.at] = 1;
     }
   }, topicId);
@@ -37,5 +46,5 @@ export async function checkPointFiles(
       if (at >= 0) lastLost.set(partitionKey(saved), saved.files.fileAt(at));
     }),
   );
-  return { lastLost, destroyed };
+  return { lastLost, destroyed, unnamed: unnamed.size <= unnamedMax ? unnamed : undefined };
 }
