@@ -35,6 +35,7 @@ const usualTimeouts: S3Timeouts = { connectMs: 10_000, stallMs: 30_000, callMs: 
 const pieceBytes = 256 * 1024;
 /** Node reads and parses the next piece of a download outside of our code. That takes about this time. */
 const receiveMsPerByte = 4e-6;
+const smallAnswerBytes = 16 * 1024;
 /** The SDK asks for new keys five minutes before they expire. So it reads the files again after a second. */
 const keysValidMs = 301_000;
 
@@ -42,6 +43,13 @@ interface Attempt {
   readonly abortSignal: AbortSignal;
   /** Restarts the timeout for a stall. */
   readonly moved: () => void;
+}
+
+/** The SDK parses a listing in one step. So large pages that arrive together wait for slices of their own. */
+async function collectAnswer(stream: Readable): Promise<Uint8Array> {
+  const body = Buffer.concat((await stream.toArray()) as Buffer[]);
+  if (body.length > smallAnswerBytes) await systemTimers.budget.nextSlice();
+  return new Uint8Array(body.buffer, body.byteOffset, body.length);
 }
 
 function clientFor(location: S3Location, timeouts: S3Timeouts): S3Client {
@@ -60,6 +68,7 @@ function clientFor(location: S3Location, timeouts: S3Timeouts): S3Client {
     ignoreConfiguredEndpointUrls: true,
     // The mode `auto` would ask the metadata service of the machine.
     defaultsMode: 'standard',
+    streamCollector: collectAnswer,
     maxAttempts: 1,
     retryMode: 'standard',
     // Otherwise the SDK computes checksums in JavaScript, and sends them in a form that many servers lack.

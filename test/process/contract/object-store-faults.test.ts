@@ -15,6 +15,7 @@ import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { emptyList, errorBody, mockServer } from './mock-server.ts';
 import { failsWith, get, put } from '../../support/object-store.contract.ts';
+import { systemTimers } from '../../../common/os/timers.ts';
 
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 const folder = await temporaryFolder('keys');
@@ -66,6 +67,15 @@ test('a put is one plain request with the checksum, and calls share a connection
   );
   assert.match(headers.authorization!, /Credential=the-id\/\d+\/eu-west-1\/s3\/.*x-amz-checksum-crc32c/);
   assert.equal(new Set(requests.map(([{ socket }]) => socket)).size, 1);
+});
+
+test('a large page of a listing waits for a slice of the budget before it is parsed', async (context) => {
+  const contents = '<Contents><Key>p/key</Key><Size>1</Size></Contents>'.repeat(1_000);
+  const page = `<ListBucketResult><IsTruncated>false</IsTruncated>${contents}</ListBucketResult>`;
+  const store = await storeOf(context, (_, answer) => void answer.end(page));
+  const waits = context.mock.method(systemTimers.budget, 'nextSlice');
+  assert.equal((await store.list({ prefix: '' })).objects.length, 1_000);
+  assert.equal(waits.mock.callCount(), 1);
 });
 
 test('each refusal has its code, is not repeated, and shows no key', async (context) => {

@@ -120,8 +120,10 @@ export class ReplicaBuilder {
     isFirst: boolean,
   ): Promise<void> {
     const { filesOffset } = saved;
+    const { budget } = this.#run.ports.timers;
     const contents = await Promise.all(files.map((file) => this.#points.readPointFile(saved, file)));
     for (const [at, file] of files.entries()) {
+      if (budget.isSpent()) await budget.nextSlice();
       const content = contents[at];
       if (content === undefined)
         throw damagedPointFile(pointFileKey(this.#points.clusterId, saved, file), stored.log.name);
@@ -131,7 +133,6 @@ export class ReplicaBuilder {
       stored.noteHoles(batches, saved.endOffset);
       this.#append(stored, batches);
       this.bytes += content.length;
-      await this.#run.ports.timers.budget.nextSlice();
     }
   }
 
