@@ -109,6 +109,8 @@ export class PartitionLog {
   readonly quarantined: Set<string> = new Set();
   /** True if other replicas may have the right bytes at such a position. */
   isDamaged = false;
+  /** The running rebuild of damaged lists of aborted transactions. */
+  abortedRepair: Promise<void> | undefined;
   #pending: PendingBatch[] = [];
   #pendingBytes = 0;
 
@@ -468,6 +470,7 @@ export class PartitionLog {
     assert(index >= 0 && index < this.#segments.length, 'the truncated segment is in the log');
     assert(offset <= this.logEndOffset, 'a truncation does not extend the log');
     const dropped = this.#segments.splice(index + 1);
+    this.context.segmentsWithAborts = undefined;
     this.#segments[index]!.truncate(position, offset);
     this.#setEnd(offset);
     return dropped.flatMap((segment) => segment.markDeleted());

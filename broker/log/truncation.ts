@@ -24,6 +24,8 @@ interface Place {
 async function placeIn(log: PartitionLog, segment: Segment, offset: Offset): Promise<Place> {
   let place = { segment, position: 0, offset: Math.min(segment.baseOffset, offset) };
   if (segment.size === 0 || offset <= segment.baseOffset) return place;
+  await segment.transactions.verify();
+  if (segment.removed) return place;
   for await (const { bytes, start, length, position } of batchesFrom(log, segment, offset - 1)) {
     const nextOffset = batchLastOffset(bytes, start) + 1;
     if (nextOffset > offset) break;

@@ -90,7 +90,7 @@ export async function syncLog(store: LogStore, stored: StoredPartition, tailByte
   const from = last?.segmentChanges === segmentChanges ? last.point.segment : 0;
   const aborted = [
     ...(last?.point.aborted ?? []).filter(([base]) => base < from),
-    ...abortedChecksums(log.segments.slice(log.segmentIndexFor(from)), context.crc32c),
+    ...abortedChecksums(log.segments.slice(log.segmentIndexFor(from))),
   ];
   const snapshotAt = planSnapshot(log, tailBytesMax);
   const point: RecoveryPoint = {

@@ -13,7 +13,7 @@ import { DiskError } from '../../../common/port/disk.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import { storedBytesMax } from '../batch/decompressed-payload.ts';
 import { isCompacted } from '../log-config.ts';
-import { abortedBetween } from '../read/log-reader.ts';
+import { abortedBetween } from '../read/aborted-lookup.ts';
 import type { LogStore } from '../log-store.ts';
 import { sealedSegments } from '../segment/sealed-segments.ts';
 import { Segment } from '../segment/segment.ts';
@@ -237,7 +237,7 @@ export class LogCleaner {
       const segments = log.segments.filter(
         (one) => one.baseOffset < range.end && one.nextOffset > range.start,
       );
-      const transactions = new CleanedTransactions(abortedBetween(log, log.logStartOffset, range.end));
+      const transactions = new CleanedTransactions(await abortedBetween(log, log.logStartOffset, range.end));
       const end = await buildOffsetMap({ ...range, segments }, map, transactions, pass);
       // A truncation may have begun meanwhile. It has read `cleaningEnd` already, to decide if the log must be copied again.
       if (end <= range.start || end > (this.#options.stableOffset(stored) ?? -1)) return false;

@@ -33,6 +33,7 @@ import {
 import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import type { ProducerEntry } from '../../core/partition/producer-state.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
+import { abortedBetween } from '../read/aborted-lookup.ts';
 import type { ScannedBatch } from '../segment/batch-scan.ts';
 import type { AppendedBatch, Segment } from '../segment/segment.ts';
 import { deletionTime, emptied, recordStays, RecordsWriter, type RetentionRules } from './batch-retention.ts';
@@ -84,7 +85,8 @@ export class SegmentCopy {
   async add(segment: Segment, isLast: boolean): Promise<void> {
     await this.#copyDeferred();
     if (segment.baseOffset === this.#output.baseOffset) this.#deferred = { segment, bytes: 0 };
-    this.#aborted = new Map(segment.transactions.entries.map((one) => [one.lastOffset, one]));
+    const aborted = await abortedBetween(this.#pass.log, segment.baseOffset, segment.nextOffset);
+    this.#aborted = new Map(aborted.map((one) => [one.lastOffset, one]));
     for await (const batch of batchesIn(segment, this.#pass)) {
       const ends = isLast && batch.position + batch.length === segment.size;
       const copy = await opening(segment, batch, () => this.#copyOf(batch, ends));

@@ -11,6 +11,9 @@ import type { Clock } from '../../../common/port/clock.ts';
 import type { Random } from '../../../common/port/random.ts';
 import type { KeptRange } from '../../core/removal/reasons.ts';
 import { earlyRetentionShare, hasUsedRetention, retentionEndOf } from '../../core/removal/source-start.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { CorruptLogError } from '../corrupt-log.ts';
+import { abortedBetween } from '../read/aborted-lookup.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { Segment } from '../segment/segment.ts';
 import {
@@ -53,16 +56,19 @@ export const nextFileOf = (pieces: readonly KeptPiece[]): number =>
   pieces.reduce((next, { file }) => Math.max(next, file + 1), 0);
 
 /** The transactions with records in the range that have not committed. */
-function transactionsIn(log: PartitionLog, { from, end }: KeptRange): KeptTransaction[] {
-  const found: KeptTransaction[] = [];
-  for (const { transactions } of log.segments.slice(log.segmentIndexFor(from)))
-    for (const { producerId, firstOffset, lastOffset } of transactions.entries)
-      if (firstOffset < end && lastOffset >= from)
-        found.push({ producerId: Number(producerId), firstOffset, lastOffset, outcome: 'aborted' });
+async function transactionsIn(log: PartitionLog, { from, end }: KeptRange): Promise<KeptTransaction[]> {
+  const open: KeptTransaction[] = [];
   for (const { producerId, currentTxnFirstOffset: firstOffset } of log.producers.entries())
     if (firstOffset >= 0 && firstOffset < end)
-      found.push({ producerId, firstOffset, lastOffset: end - 1, outcome: 'undecided' });
-  return found;
+      open.push({ producerId, firstOffset, lastOffset: end - 1, outcome: 'undecided' });
+  const aborted: KeptTransaction[] = [];
+  try {
+    for (const { producerId, firstOffset, lastOffset } of await abortedBetween(log, from, end))
+      aborted.push({ producerId: Number(producerId), firstOffset, lastOffset, outcome: 'aborted' });
+  } catch (error) {
+    throw error instanceof CorruptLogError ? new DiskError('io', error.path, error.message) : error;
+  }
+  return [...aborted, ...open];
 }
 
 export class EntryBuilder {
@@ -72,7 +78,6 @@ export class EntryBuilder {
   readonly #earlier: EarlierEntries;
   /** Taken before the first `await`: retention and compaction may forget them. */
   readonly #epochs: readonly EpochStart[];
-  readonly #transactions: readonly KeptTransaction[];
   /** The folder and the files that this builder has created. After a failure, no entry needs them. */
   createdFolder: string | undefined;
   readonly createdFiles: string[] = [];
@@ -84,11 +89,11 @@ export class EntryBuilder {
     this.#range = range;
     this.#earlier = earlier;
     this.#epochs = [...log.epochs.starts];
-    this.#transactions = transactionsIn(log, range);
   }
 
   /** Resolves to undefined if the range has nothing to keep. The pieces are durable, the entry is not. Rejects with DiskError. */
   async build(): Promise<EntryOnDisk | undefined> {
+    const transactions = await transactionsIn(this.#log, this.#range);
     const first = await this.#firstPart();
     if (first === undefined) return undefined;
     const before = this.#continued(first.startOffset) ?? this.#newEntry(first);
@@ -117,7 +122,7 @@ export class EntryBuilder {
       epochs: [...before.epochs, ...added.filter(isNew)],
       maxTimestamp: Math.max(before.maxTimestamp, maxTimestamp),
       pieces,
-      transactions: [...before.transactions, ...(start < end ? this.#transactions : [])],
+      transactions: [...before.transactions, ...(start < end ? transactions : [])],
     };
     return entry.reason === 'source-start' ? this.#withMove(entry, before, { ...last, maxTimestamp }) : entry;
   }

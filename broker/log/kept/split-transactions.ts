@@ -3,6 +3,8 @@
 
 import type { KeptRange } from '../../core/removal/reasons.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import { ignoreDamage } from '../corrupt-log.ts';
+import { abortedBetween } from '../read/aborted-lookup.ts';
 import { openTransactionsAt } from '../read/open-transactions.ts';
 import type { KeptCut } from './entry-files.ts';
 
@@ -17,9 +19,9 @@ export async function withSplitTransactions(log: PartitionLog, range: KeptRange)
     return range;
   // A transaction that began in the bucket keeps its outcome there.
   const open = new Map((await openTransactionsAt(log, offset)).firstOffsets);
-  for (const { transactions } of log.segments.slice(log.segmentIndexFor(offset)))
-    for (const { producerId, firstOffset, lastOffset } of transactions.entries)
-      if (firstOffset < offset && lastOffset >= offset) open.delete(Number(producerId));
+  // Without the list, the entry only keeps more records.
+  const aborted = await Promise.resolve(abortedBetween(log, offset, offset)).catch(ignoreDamage);
+  for (const { producerId } of aborted ?? []) open.delete(Number(producerId));
   if (open.size === 0) return range;
   const split = Array.from(open, ([producerId, firstOffset]) => ({ producerId, firstOffset }));
   const from = split.reduce((lowest, { firstOffset }) => Math.min(lowest, firstOffset), offset);

@@ -9,8 +9,10 @@ import {
   batchProducerId,
   isControlBatch,
 } from '../../../common/protocol/record-batch.ts';
-import { abortedIn } from './log-reader.ts';
-import type { ReadRange, ReadResult } from './read-result.ts';
+import { abortedIn } from './aborted-lookup.ts';
+import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
+import { nextOffsetOf } from './log-reader.ts';
+import { overlapping, type ReadRange, type ReadResult } from './read-result.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
 /** Maximum number of offsets that callers scan for markers. A longer range counts as data. */
@@ -69,17 +71,22 @@ export async function findDataStart(
 ): Promise<{ readonly start: number; readonly isRead: boolean }> {
   let start = from;
   let skippedBytes = 0;
-  const isRead = await visitBatches(reader, log, { from, limit }, (bytes, at, read) => {
-    const first = batchBaseOffset(bytes, at);
-    const next = batchLastOffset(bytes, at) + 1;
-    const producerId = batchProducerId(bytes, at);
-    const isSkipped =
-      isControlBatch(bytes, at) ||
-      abortedIn(log, read, first, next).some((aborted) => aborted.producerId === producerId);
-    start = Math.max(start, isSkipped ? next : first);
-    skippedBytes += batchBytes(bytes, at);
-    return isSkipped && skippedBytes < skippedBytesMax;
-  });
+  const isRead = await visitBatches(
+    reader,
+    log,
+    { from, limit, needsAborted: true },
+    (bytes, at, aborted) => {
+      const first = batchBaseOffset(bytes, at);
+      const next = batchLastOffset(bytes, at) + 1;
+      const producerId = batchProducerId(bytes, at);
+      const isSkipped =
+        isControlBatch(bytes, at) ||
+        overlapping(aborted, first, next).some((one) => one.producerId === producerId);
+      start = Math.max(start, isSkipped ? next : first);
+      skippedBytes += batchBytes(bytes, at);
+      return isSkipped && skippedBytes < skippedBytesMax;
+    },
+  );
   return { start, isRead };
 }
 
@@ -87,8 +94,12 @@ export async function findDataStart(
 async function visitBatches(
   reader: ColdReader,
   log: PartitionLog,
-  { from, limit }: { readonly from: number; readonly limit: number },
-  visit: (bytes: Uint8Array, at: number, read: ReadResult) => boolean,
+  {
+    from,
+    limit,
+    needsAborted,
+  }: { readonly from: number; readonly limit: number; readonly needsAborted?: true },
+  visit: (bytes: Uint8Array, at: number, aborted: readonly AbortedTxn[]) => boolean,
 ): Promise<boolean> {
   try {
     for (let next = from, goesOn = true; goesOn && next < limit; ) {
@@ -96,12 +107,18 @@ async function visitBatches(
       const read = await reader.read(log, range);
       const { parts, chunks } = read;
       const before = next;
-      for (const bytes of parts)
-        for (let at = 0; goesOn && at < bytes.length; at += batchBytes(bytes, at)) {
-          next = batchLastOffset(bytes, at) + 1;
-          goesOn = visit(bytes, at, read);
-        }
-      releaseChunks(chunks);
+      try {
+        const aborted =
+          needsAborted && parts.length > 0 ? await abortedIn(log, read, next, nextOffsetOf(parts)) : [];
+        if (aborted === undefined) return false;
+        for (const bytes of parts)
+          for (let at = 0; goesOn && at < bytes.length; at += batchBytes(bytes, at)) {
+            next = batchLastOffset(bytes, at) + 1;
+            goesOn = visit(bytes, at, aborted);
+          }
+      } finally {
+        releaseChunks(chunks);
+      }
       // The rest of the range was removed by compaction.
       if (next === before) break;
     }

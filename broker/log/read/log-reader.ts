@@ -5,7 +5,6 @@
 import type { Chunk, ChunkPool } from '../../../common/base/chunk.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { TurnBudget } from '../../../common/port/turn-budget.ts';
-import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import {
   batchBaseOffset,
   batchBytes,
@@ -24,7 +23,7 @@ import type { PartitionLog } from '../partition-log.ts';
 import { areIntact, type ScanOptions } from '../segment/batch-scan.ts';
 import type { IndexEntry } from '../segment/index-file.ts';
 import type { Segment } from '../segment/segment.ts';
-import { type FilePlace, overlapping, type ReadRange, type ReadResult } from './read-result.ts';
+import type { FilePlace, ReadRange, ReadResult } from './read-result.ts';
 
 export const nothingRead: ReadResult = { parts: [], bytes: 0, chunks: [] };
 
@@ -79,26 +78,6 @@ export function recordCountOf(parts: readonly Uint8Array[]): number {
       if (!isControlBatch(part, at)) count += batchRecordsCount(part, at);
   return count;
 }
-
-/**
- * Returns the aborted transactions with records in [from, to). Their markers may be in later segments. `to` is at most the last stable
- * offset.
- */
-export function abortedBetween(log: PartitionLog, from: number, to: number): AbortedTxn[] {
-  const found: AbortedTxn[] = [];
-  for (let index = log.segmentIndexFor(from); index < log.segments.length; index++)
-    if (log.segments[index]!.transactions.collect(from, to, found)) break;
-  return found;
-}
-
-/** Like `abortedBetween`, for offsets of `read`, which may be from the bucket. */
-export const abortedIn = (
-  log: PartitionLog,
-  read: ReadResult,
-  from: number,
-  to: number,
-): readonly AbortedTxn[] =>
-  read.aborted === undefined ? abortedBetween(log, from, to) : overlapping(read.aborted, from, to);
 
 /** Reads `range` from memory. Returns undefined when the range starts before the cached tail. */
 export function readTail(log: PartitionLog, range: ReadRange): ReadResult | undefined {

@@ -1,14 +1,16 @@
-// Loads the lists of aborted transactions at a start. A missing file looks like a segment without aborted transactions, and a damaged one
-// would show aborted records to consumers. So the last checkpoint has a checksum of each list. If one differs, the lists are rebuilt from
-// the log.
+// Finds the lists of aborted transactions at a start, and rebuilds damaged ones from the log. A missing file
+// looks like a segment without aborts, so the last checkpoint has a checksum of each list. A start reads only
+// the lists that may still change. The others are verified at their first use.
 //
 // The scan begins at the start of the log, because a transaction may begin in an earlier segment than its marker.
 
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
 import { ProducerState } from '../../core/partition/producer-state.ts';
-import type { Crc32c } from '../../../common/port/checksum.ts';
+import { type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
+import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import { batchBaseOffset, batchLastOffset } from '../../../common/protocol/record-batch.ts';
-import { readFileIfAny } from '../files/atomic-file.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import { damagedChecksum } from '../segment/transaction-index.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
@@ -17,13 +19,10 @@ import type { RecoveryReads } from './recovery-reads.ts';
 import { type Segment, segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
 
 /** Checksums of all lists that are not empty, for a checkpoint. */
-export const abortedChecksums = (
-  segments: readonly Segment[],
-  crc32c: Crc32c,
-): NonNullable<RecoveryPoint['aborted']> =>
+export const abortedChecksums = (segments: readonly Segment[]): NonNullable<RecoveryPoint['aborted']> =>
   segments
-    .filter(({ transactions }) => transactions.entries.length > 0)
-    .map(({ baseOffset, transactions }) => [baseOffset, transactions.checksum(crc32c)] as const);
+    .filter(({ transactions }) => !transactions.isEmpty)
+    .map(({ baseOffset, transactions }) => [baseOffset, transactions.checksum] as const);
 
 /**
  * Removes the lists of aborted transactions whose segment never reached the disk: a later segment could have the same name. Returns
@@ -34,9 +33,10 @@ export function removeOrphans(
   names: readonly string[],
   bases: readonly number[],
 ): boolean {
+  const present = new Set(bases);
   const orphans = names.filter((name) => {
     const base = segmentBaseOffset(name, '.txnindex');
-    return base !== undefined && !bases.includes(base);
+    return base !== undefined && !present.has(base);
   });
   for (const name of orphans) disk.remove(`${directory}/${name}`);
   return orphans.length > 0;
@@ -53,65 +53,113 @@ export interface LoadOptions {
   readonly end: number;
 }
 
+/** Gives each list its checksum from the checkpoint. */
+function expectChecksums(segments: readonly Segment[], { point, end }: LoadOptions): void {
+  let at = -1;
+  for (const [base, checksum] of point?.aborted ?? []) {
+    // A truncation has removed the segment.
+    if (base >= end) return;
+    while ((segments[at + 1]?.baseOffset ?? Infinity) <= base) at++;
+    // Retention may have deleted it. If compaction has merged it with earlier ones, only the log has the list.
+    const segment = segments[at];
+    segment?.transactions.reset(segment.baseOffset === base ? checksum : damagedChecksum);
+  }
+}
+
 /** Returns true if lists were rebuilt. Rejects with DiskError, and with CorruptLogError if the log is damaged below `end`. */
 export async function loadAborted(segments: readonly Segment[], options: LoadOptions): Promise<boolean> {
-  const { context, names, point, end } = options;
+  const { names, reads, point, end } = options;
   const present = new Set(names);
+  expectChecksums(segments, options);
+  let isRight = true;
+  for (const { transactions, baseOffset, nextOffset, sealed } of segments) {
+    const isFinal = sealed && nextOffset < end;
+    if (transactions.isEmpty ? !present.has(`${segmentName(baseOffset)}.txnindex`) : isFinal) continue;
+    await transactions.load(point?.offset ?? end);
+    if (transactions.isDamaged) isRight = false;
+  }
+  const read = reads.read.bind(reads);
+  if (!isRight) await rebuild(segments, { read, end, point: point?.offset === end ? point : undefined });
   for (const segment of segments)
-    if (present.has(`${segmentName(segment.baseOffset)}.txnindex`))
-      segment.transactions.load(
-        readFileIfAny(context.disk, segment.path('.txnindex')) ?? new Uint8Array(0),
-        point?.offset ?? end,
-      );
-  const isRight = (point?.aborted ?? []).every(([base, checksum]) => {
-    // A truncation has removed the segment.
-    if (base >= end) return true;
-    const segment = segments.findLast(({ baseOffset }) => baseOffset <= base);
-    // Retention has deleted the segment. If compaction has merged it with earlier ones, its list must be checked in the log.
-    if (segment === undefined) return true;
-    return segment.baseOffset === base && segment.transactions.checksum(context.crc32c) === checksum;
-  });
-  if (!isRight) await rebuild(segments, { ...options, point: point?.offset === end ? point : undefined });
-  for (const segment of segments) segment.transactions.truncate(end);
+    if (!segment.sealed || segment.nextOffset >= end) segment.transactions.truncate(end);
   return !isRight;
 }
 
-async function rebuild(
-  segments: readonly Segment[],
-  { context, reads, point, end }: LoadOptions,
-): Promise<void> {
-  const { files, crc32c } = context;
+/**
+ * Rebuilds all damaged lists of an open log in one scan. It ends early if the log loses batches meanwhile.
+ * Rejects with DiskError and CorruptLogError.
+ */
+export async function repairAborted(log: PartitionLog): Promise<void> {
+  for (const { transactions } of log.segments.slice()) await transactions.verify();
+  const read: Rebuild['read'] = (file, into, position) => file.read(into, position);
+  await rebuild(log.segments.slice(), { read, end: Infinity, point: undefined });
+  // The next checkpoint of the log then takes the checksums of its old segments again.
+  log.segmentChanges++;
+  log.namesDirty = true;
+}
+
+interface Rebuild extends Pick<LoadOptions, 'point' | 'end'> {
+  readonly read: (file: DiskFile, into: Uint8Array, position: number) => number | Promise<number>;
+}
+
+async function rebuild(segments: readonly Segment[], options: Rebuild): Promise<void> {
   const producers = new ProducerState();
-  for (const segment of segments) {
-    if (segment.baseOffset >= end) return;
-    segment.transactions.clear();
-    if (segment.size === 0) continue;
-    const lease = files.lease(segment.logPath);
+  const count = segments.findLastIndex(({ transactions }) => transactions.isDamaged) + 1;
+  for (const segment of segments.slice(0, count)) {
+    const { truncations, transactions } = segment;
+    const scan: ListScan = { producers, found: [], position: 0, nextOffset: segment.baseOffset };
+    const hasChanged = (): boolean => segment.removed || segment.truncations !== truncations;
     try {
-      const file = {
-        read: (into: Uint8Array, position: number) => reads.read(lease.file, into, position),
-      };
-      const scan = scanBatches({
-        file,
-        from: 0,
-        to: segment.size,
-        crc32c,
-        minOffset: segment.baseOffset,
-        ...knownEnds(segment, point),
-      });
-      let nextOffset = segment.baseOffset;
-      let step = await scan.next();
-      for (; step.done !== true && nextOffset < end; step = await scan.next()) {
-        const { bytes, start } = step.value;
-        if (batchBaseOffset(bytes, start) >= end) return;
-        const aborted = applyToProducers(producers, bytes, start);
-        if (aborted !== undefined) segment.transactions.add(aborted);
-        nextOffset = batchLastOffset(bytes, start) + 1;
-      }
-      if (step.done === true && step.value.kind === 'invalid' && nextOffset < end)
-        throw new CorruptLogError(segment.logPath, step.value.position, step.value.reason);
-    } finally {
-      lease.release();
+      // An active segment grows meanwhile.
+      while (scan.position < segment.size && scan.nextOffset < options.end && !hasChanged())
+        await continueScan(segment, scan, options);
+    } catch (error) {
+      if (!(error instanceof CorruptLogError && hasChanged())) throw error;
     }
+    if (hasChanged()) return;
+    producers.keep();
+    if (!transactions.isDamaged) continue;
+    transactions.replace(scan.found);
+    await transactions.sync().catch((error: unknown) => {
+      // The entries stay in memory.
+      if (!isNoSpace(error)) throw error;
+    });
+  }
+}
+
+interface ListScan {
+  readonly producers: ProducerState;
+  readonly found: AbortedTxn[];
+  position: number;
+  nextOffset: number;
+}
+
+async function continueScan(segment: Segment, scan: ListScan, { read, point, end }: Rebuild): Promise<void> {
+  const { context, size } = segment;
+  const lease = context.files.lease(segment.logPath);
+  try {
+    const batches = scanBatches({
+      file: { read: (into, position) => read(lease.file, into, position) },
+      from: scan.position,
+      to: size,
+      crc32c: context.crc32c,
+      minOffset: scan.nextOffset,
+      bufferBytes: 256 << 10,
+      ...knownEnds(segment, point),
+    });
+    let step = await batches.next();
+    for (; step.done !== true; step = await batches.next()) {
+      const { bytes, start } = step.value;
+      scan.nextOffset = batchLastOffset(bytes, start) + 1;
+      if (batchBaseOffset(bytes, start) >= end) return;
+      const aborted = applyToProducers(scan.producers, bytes, start);
+      if (aborted !== undefined) scan.found.push(aborted);
+      if (scan.nextOffset >= end) return;
+    }
+    scan.position = step.value.position;
+    const reason = step.value.kind === 'invalid' ? step.value.reason : 'the file ends early';
+    if (scan.position < size) throw new CorruptLogError(segment.logPath, scan.position, reason);
+  } finally {
+    lease.release();
   }
 }

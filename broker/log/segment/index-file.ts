@@ -146,27 +146,10 @@ export class IndexFile {
       file?.close();
     }
     this.#isTrimmed = true;
-    this.#cache(bytes, position);
+    this.#pages.putWritten(this, bytes, position, this.#pages.limits.pageEntries * entryBytes);
     this.#setUnwritten(buffer.slice(bytes.length, this.unwrittenCount * entryBytes));
     this.#written += added;
     return true;
-  }
-
-  /** Readers that are a little behind need these entries next. */
-  #cache(bytes: Uint8Array, position: number): void {
-    const pageBytes = this.#pages.limits.pageEntries * this.#format.entryBytes;
-    for (let at = 0; at < bytes.length; ) {
-      const number = Math.floor((position + at) / pageBytes);
-      const start = (position + at) % pageBytes;
-      const part = bytes.subarray(at, at + pageBytes - start);
-      at += part.length;
-      const before = this.#pages.get(this, number) ?? noEntries;
-      if (before.byteLength !== start) continue;
-      const page = new Uint8Array(start + part.length);
-      page.set(new Uint8Array(before.buffer));
-      page.set(part, start);
-      this.#pages.put(this, number, new DataView(page.buffer));
-    }
   }
 
   async sync(): Promise<void> {

@@ -76,6 +76,22 @@ export class IndexPages {
     this.charge(view.byteLength + pageOverheadBytes);
   }
 
+  /** Caches bytes that were appended to a file. Readers that are a little behind need them next. */
+  putWritten(owner: object, bytes: Uint8Array, position: number, pageBytes: number): void {
+    for (let at = 0; at < bytes.length; ) {
+      const number = Math.floor((position + at) / pageBytes);
+      const start = (position + at) % pageBytes;
+      const part = bytes.subarray(at, at + pageBytes - start);
+      at += part.length;
+      const before = this.get(owner, number);
+      if ((before?.byteLength ?? 0) !== start) continue;
+      const page = new Uint8Array(start + part.length);
+      if (before !== undefined) page.set(new Uint8Array(before.buffer));
+      page.set(part, start);
+      this.put(owner, number, new DataView(page.buffer));
+    }
+  }
+
   /** Counts memory against the budget. A negative number releases it. */
   charge(bytes: number): void {
     this.#usedBytes += bytes;

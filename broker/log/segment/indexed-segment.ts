@@ -13,6 +13,8 @@ export interface SegmentContext {
   directory: string;
   /** Undefined until recovery has given the segments to their log. */
   log?: { readonly config: { readonly indexIntervalBytes: number } };
+  /** Places in the list of segments. The first abort of a segment and each removal clear this cache. */
+  segmentsWithAborts?: readonly number[] | undefined;
 }
 
 export interface IndexedSegment {

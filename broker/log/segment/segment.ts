@@ -50,7 +50,7 @@ export class Segment {
   syncedBytes: number;
   /** The running sync, or a failed one. The kernel reports lost bytes only once, so no other sync may succeed beside it or after it. */
   #syncing: Promise<void> | undefined;
-  readonly transactions: TransactionIndex = new TransactionIndex();
+  readonly transactions: TransactionIndex = new TransactionIndex(this);
   readonly ranges: SegmentRanges = new SegmentRanges();
   readonly indexes: SegmentIndexes;
   /** See `IndexedSegment`. */
@@ -182,11 +182,7 @@ export class Segment {
 
   /** Syncs the log file, and the list of aborted transactions. Rejects with DiskError. */
   async sync(): Promise<void> {
-    if (!this.removed && this.transactions.isDue) {
-      const path = this.path('.txnindex');
-      this.transactions.write(this.context.files.use(path));
-      await syncAndRelease(this.context.files.lease(path));
-    }
+    if (!this.removed && this.transactions.isDue) await this.transactions.sync();
     await this.syncRecords();
   }
 
@@ -211,6 +207,7 @@ export class Segment {
   #remove(): void {
     this.removed = true;
     this.indexes.reset(this.size === 0 ? 'open' : 'none');
+    this.transactions.reset();
   }
 
   /** Gives all files of the segment the suffix of `stage`. */
@@ -238,7 +235,7 @@ export class Segment {
   leave(): void {
     this.ranges.revokeFrom(0);
     this.#remove();
-    for (const suffix of segmentSuffixes) this.context.files.drop(this.path(suffix));
+    this.context.files.drop(this.logPath);
   }
 
   /** Removes all files of a segment that never became part of the log. Throws DiskError. */

@@ -1,31 +1,40 @@
-// The aborted transactions whose markers are in one segment: `<base offset>.txnindex`, in Kafka's format. Consumers with read_committed
-// skip the records of these transactions, so a lost entry would show them. All entries are in memory too.
+// The aborted transactions whose markers are in one segment: `<base offset>.txnindex`, in Kafka's format.
+// Consumers with read_committed skip their records, so a lost entry would show them.
 //
-// The file cannot be rebuilt from its segment alone, because a transaction may begin in an earlier one. So it is not only written when
-// the segment is sealed: each checkpoint writes and syncs the new entries before the recovery point advances. A recovery uses the
-// entries below its recovery point, and finds the others in the log. It only reads the whole log if a file is missing or damaged
-// (`aborted-transactions.ts`).
+// The file cannot be rebuilt from its segment alone, because a transaction may begin in an earlier one. So each
+// checkpoint writes and syncs the new entries, and stores a checksum of all. The file is compared with it
+// before its first use. Memory then has a summary of each page, with which every later read is verified.
 
-import type { Crc32c } from '../../../common/port/checksum.ts';
-import type { DiskFile } from '../../../common/port/disk.ts';
-import { type AbortedTxn, abortedTxnSchema } from '../../../common/protocol/generated/record/aborted-txn.ts';
-import { Reader } from '../../../common/protocol/reader.ts';
-import { Writer } from '../../../common/protocol/writer.ts';
+import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
+import {
+  abortedBytes,
+  abortedEntryAt,
+  type AbortedPage,
+  encodeAborted,
+  extendChecksum,
+  summarize,
+} from './aborted-pages.ts';
+import type { IndexPages } from './index-pages.ts';
+import {
+  DamagedIndexError,
+  IndexChanged,
+  type IndexedSegment,
+  indexFileBytes,
+  readIndexFile,
+  syncIndexFile,
+} from './indexed-segment.ts';
 
-/** An int16 version, and four int64. */
-const entryBytes = 34;
-
-function encode(transactions: readonly AbortedTxn[]): Uint8Array {
-  const writer = new Writer(transactions.length * entryBytes);
-  for (const one of transactions) {
-    writer.int16(0);
-    abortedTxnSchema.write(writer, one, 0);
-  }
-  return writer.toBytes();
-}
+const suffix = '.txnindex';
+/** No list has it, so the next start rebuilds the list too. */
+export const damagedChecksum = -1;
+/** The first read of a file has steps of this many pages. */
+const pagesPerRead = 8;
 
 /** Returns the number of `transactions` whose marker is below `offset`. They are in the order of their markers. */
-export function countEndedBelow(transactions: readonly AbortedTxn[], offset: number): number {
+export function countEndedBelow(
+  transactions: readonly { readonly lastOffset: number }[],
+  offset: number,
+): number {
   let low = 0;
   for (let high = transactions.length; low < high; ) {
     const middle = (low + high) >>> 1;
@@ -35,88 +44,239 @@ export function countEndedBelow(transactions: readonly AbortedTxn[], offset: num
   return low;
 }
 
-export class TransactionIndex {
-  /** In the order of their markers. */
-  #entries: AbortedTxn[] = [];
-  /** Number of entries that the file has, from its start on. */
-  #stored = 0;
-  /** The file differs from `#entries`. */
-  #isDue = false;
-  /** Checksum of the first entries, and their number. */
-  #summed = { checksum: 0, count: 0 };
+/** A search for the transactions with records below `to`. `from` is the lowest marker that is still to check. */
+export interface AbortedSearch {
+  from: number;
+  readonly to: number;
+  readonly found: AbortedTxn[];
+  /** All later transactions began at or after `to`. */
+  hasEnded: boolean;
+}
 
-  get entries(): readonly AbortedTxn[] {
-    return this.#entries;
+function visit(search: AbortedSearch, one: AbortedTxn): void {
+  if (one.firstOffset < search.to) search.found.push(one);
+  search.from = one.lastOffset + 1;
+  search.hasEnded = one.lastStableOffset >= search.to;
+}
+
+function visitPage(search: AbortedSearch, view: DataView): void {
+  let low = 0;
+  const count = view.byteLength / abortedBytes;
+  for (let high = count; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if (abortedEntryAt(view, middle).lastOffset < search.from) low = middle + 1;
+    else high = middle;
+  }
+  for (; low < count && !search.hasEnded; low++) visit(search, abortedEntryAt(view, low));
+}
+
+export class TransactionIndex {
+  readonly #segment: IndexedSegment;
+  /** The written entries. All pages but the last are full. */
+  #pages: AbortedPage[] = [];
+  #unwritten: AbortedTxn[] = [];
+  /** The checksum of a file that is not read yet, or `damagedChecksum`. */
+  #expected: number | undefined;
+  #verifying: Promise<void> | undefined;
+  /** The file differs from the entries. */
+  isDue = false;
+
+  constructor(segment: IndexedSegment) {
+    this.#segment = segment;
+  }
+
+  get #cache(): IndexPages {
+    return this.#segment.context.files.indexPages;
+  }
+
+  get #pageBytes(): number {
+    return this.#cache.limits.pageEntries * abortedBytes;
+  }
+
+  get isEmpty(): boolean {
+    return this.#expected === undefined && this.#pages.length + this.#unwritten.length === 0;
+  }
+
+  get isDamaged(): boolean {
+    return this.#expected === damagedChecksum;
+  }
+
+  get checksum(): number {
+    if (this.#expected !== undefined) return this.#expected;
+    const written = this.#pages.at(-1)?.checksum ?? 0;
+    if (this.#unwritten.length === 0) return written;
+    return extendChecksum(written, encodeAborted(this.#unwritten), this.#segment.context.crc32c);
   }
 
   add(transaction: AbortedTxn): void {
-    this.#entries.push(transaction);
-    this.#isDue = true;
+    if (this.isEmpty) this.#segment.context.segmentsWithAborts = undefined;
+    this.#unwritten.push(transaction);
+    this.isDue = true;
   }
 
-  /** Removes the transactions whose marker is at `offset` or later. */
+  /** Forgets all entries, and frees their memory. With `expected`, the file has the entries. */
+  reset(expected?: number): void {
+    this.#pages = [];
+    this.#unwritten = [];
+    this.#expected = expected;
+    this.#cache.drop(this);
+    this.#segment.context.segmentsWithAborts = undefined;
+  }
+
+  /** Takes the entries of a rebuild. */
+  replace(entries: AbortedTxn[]): void {
+    this.reset();
+    this.#unwritten = entries;
+    this.isDue = true;
+  }
+
+  /** Removes the transactions whose marker is at `offset` or later. Call `verify` first. Throws DiskError. */
   truncate(offset: number): void {
-    const count = this.#entries.findIndex(({ lastOffset }) => lastOffset >= offset);
-    if (count < 0) return;
-    this.#entries.length = count;
-    this.#stored = Math.min(this.#stored, count);
-    this.#isDue = true;
-    if (this.#summed.count > count) this.#summed = { checksum: 0, count: 0 };
+    if (this.isEmpty) return;
+    if (offset <= this.#segment.baseOffset) return this.replace([]);
+    if (this.#expected !== undefined) return this.reset(damagedChecksum);
+    const number = countEndedBelow(this.#pages, offset);
+    if (number < this.#pages.length) {
+      const view = this.#cached(number) ?? this.#readAtOnce(number);
+      if (view === undefined) return this.reset(damagedChecksum);
+      const length = view.byteLength / abortedBytes;
+      this.#unwritten = Array.from({ length }, (_, at) => abortedEntryAt(view, at));
+      this.#pages = this.#pages.slice(0, number);
+      this.#cache.drop(this);
+      this.isDue = true;
+    }
+    this.#unwritten.length = countEndedBelow(this.#unwritten, offset);
   }
 
-  /** Damaged entries may have any offset. */
-  clear(): void {
-    this.truncate(-Infinity);
+  /** A truncation happens in one turn. Undefined if the page is damaged. */
+  #readAtOnce(number: number): DataView | undefined {
+    const page = this.#pages[number]!;
+    const bytes = new Uint8Array(page.bytes);
+    const file = this.#segment.context.disk.open(this.#segment.path(suffix), 'create');
+    try {
+      file.readSync(bytes, number * this.#pageBytes);
+    } finally {
+      file.close();
+    }
+    return this.#checksumAfter(number, bytes) === page.checksum ? new DataView(bytes.buffer) : undefined;
   }
 
-  /** A checksum of all entries. It is not calculated again for entries that it had before. */
-  checksum(crc32c: Crc32c): number {
-    const bytes = encode(this.#entries.slice(this.#summed.count));
-    let { checksum } = this.#summed;
-    for (let at = 0; at < bytes.length; at += entryBytes)
-      checksum = (Math.imul(checksum, 31) + crc32c(bytes, at, at + entryBytes)) >>> 0;
-    this.#summed = { checksum, count: this.#entries.length };
-    return checksum;
+  #checksumAfter(number: number, bytes: Uint8Array): number {
+    return extendChecksum(this.#pages[number - 1]?.checksum ?? 0, bytes, this.#segment.context.crc32c);
+  }
+
+  /** The last page may have grown since it was cached. */
+  #cached(number: number): DataView | undefined {
+    const view = this.#cache.get(this, number);
+    return view?.byteLength === this.#pages[number]?.bytes ? view : undefined;
+  }
+
+  /** Continues `search` in memory. Returns false if it needs `readFor` first. */
+  collect(search: AbortedSearch): boolean {
+    if (this.#expected !== undefined) return false;
+    const pages = this.#pages;
+    for (let at = countEndedBelow(pages, search.from); at < pages.length && !search.hasEnded; at++) {
+      const page = pages[at]!;
+      if (page.firstOffsetMin >= search.to) {
+        search.from = page.lastOffset + 1;
+        search.hasEnded = page.lastStableOffset >= search.to;
+        continue;
+      }
+      const view = this.#cached(at);
+      if (view === undefined) return false;
+      visitPage(search, view);
+    }
+    const later = this.#unwritten;
+    for (let at = countEndedBelow(later, search.from); at < later.length && !search.hasEnded; at++)
+      visit(search, later[at]!);
+    return true;
+  }
+
+  /** Continues `search` with one page of the file. Afterwards the list may be damaged. Rejects with DiskError. */
+  async readFor(search: AbortedSearch): Promise<void> {
+    if (this.#expected !== undefined) return this.verify();
+    const pages = this.#pages;
+    const number = countEndedBelow(pages, search.from);
+    const { bytes, checksum } = pages[number]!;
+    try {
+      const view = await readIndexFile(this.#segment, suffix, number * this.#pageBytes, bytes);
+      if (pages !== this.#pages) return;
+      if (this.#checksumAfter(number, new Uint8Array(view.buffer)) !== checksum)
+        return this.reset(damagedChecksum);
+      this.#cache.put(this, number, view);
+      visitPage(search, view);
+    } catch (error) {
+      this.#onFailedRead(error, pages);
+    }
+  }
+
+  /** `pages` are those from before the read. Each truncation and each reset makes a new array. */
+  #onFailedRead(error: unknown, pages: readonly AbortedPage[]): void {
+    if (error instanceof IndexChanged) return;
+    if (!(error instanceof DamagedIndexError)) throw error;
+    if (pages === this.#pages) this.reset(damagedChecksum);
+  }
+
+  /** Compares the file with its checksum, unless that is done. Rejects with DiskError. */
+  async verify(): Promise<void> {
+    while (this.#expected !== undefined && !this.isDamaged)
+      await (this.#verifying ??= this.load(Infinity).finally(() => (this.#verifying = undefined)));
   }
 
   /**
-   * Appends the transactions with records in [from, to) to `found`. Returns true if later segments need no search.
-   * `to` is at most the last stable offset.
+   * Takes the entries of the file whose marker is below `end`. Those behind it may be left from a crash.
+   * Rejects with DiskError.
    */
-  collect(from: number, to: number, found: AbortedTxn[]): boolean {
-    for (let at = countEndedBelow(this.#entries, from); at < this.#entries.length; at++) {
-      const one = this.#entries[at]!;
-      if (one.firstOffset < to) found.push(one);
-      if (one.lastStableOffset >= to) return true;
+  async load(end: number): Promise<void> {
+    const former = this.#pages;
+    const pages: AbortedPage[] = [];
+    try {
+      const fileBytes = indexFileBytes(this.#segment, suffix);
+      let position = 0;
+      for (let limit = fileBytes - (fileBytes % abortedBytes); position < limit; ) {
+        const length = Math.min(pagesPerRead * this.#pageBytes, limit - position);
+        const view = await readIndexFile(this.#segment, suffix, position, length);
+        let taken = 0;
+        while (taken < length && abortedEntryAt(view, taken / abortedBytes).lastOffset < end)
+          taken += abortedBytes;
+        summarize(
+          pages,
+          new Uint8Array(view.buffer, 0, taken),
+          this.#pageBytes,
+          this.#segment.context.crc32c,
+        );
+        position += taken;
+        if (taken < length) limit = position;
+      }
+      if (former !== this.#pages) return;
+      const checksum = pages.at(-1)?.checksum ?? 0;
+      if (checksum !== (this.#expected ?? checksum)) return this.reset(damagedChecksum);
+      this.#pages = pages;
+      this.#expected = undefined;
+      this.isDue = position !== fileBytes;
+    } catch (error) {
+      this.#onFailedRead(error, former);
     }
-    return false;
   }
 
-  /** Takes the entries of the file whose marker is below `offset`. Those behind it may be left from a crash. */
-  load(bytes: Uint8Array, offset: number): void {
-    const reader = new Reader(bytes);
-    this.#entries = [];
-    while (reader.remaining >= entryBytes) {
-      reader.int16();
-      const one = abortedTxnSchema.read(reader, 0);
-      if (one.lastOffset >= offset) break;
-      this.#entries.push(one);
+  /** Writes and syncs the entries that the file lacks. Rejects with DiskError. */
+  async sync(): Promise<void> {
+    if (this.#expected !== undefined) return;
+    const { context } = this.#segment;
+    const first = Math.max(0, this.#pages.length - 1);
+    const position = first * this.#pageBytes + (this.#pages[first]?.bytes ?? 0);
+    const bytes = encodeAborted(this.#unwritten);
+    const file = context.disk.open(this.#segment.path(suffix), 'create');
+    try {
+      file.truncate(position);
+      file.writeSync([bytes], position);
+    } finally {
+      file.close();
     }
-    this.#stored = this.#entries.length;
-    this.#summed = { checksum: 0, count: 0 };
-    this.#isDue = bytes.length !== this.#stored * entryBytes;
-  }
-
-  get isDue(): boolean {
-    return this.#isDue;
-  }
-
-  /** Writes the entries that `file` lacks, without a sync. Throws DiskError. */
-  write(file: DiskFile): void {
-    const at = this.#stored * entryBytes;
-    file.truncate(at);
-    file.writeSync([encode(this.#entries.slice(this.#stored))], at);
-    this.#stored = this.#entries.length;
-    this.#isDue = false;
+    summarize(this.#pages, bytes, this.#pageBytes, context.crc32c);
+    this.#cache.putWritten(this, bytes, position, this.#pageBytes);
+    this.#unwritten = [];
+    this.isDue = false;
+    await syncIndexFile(this.#segment, suffix);
   }
 }

@@ -53,7 +53,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'aborted transactions are missing in Fetch responses',
     file: 'broker/log/segment/transaction-index.ts',
-    find: 'if (one.firstOffset < to) found.push(one);',
+    find: 'if (one.firstOffset < search.to) search.found.push(one);',
     replace: '',
     expects: /consumers skip the aborted transaction/,
     words: ['lateRequests'],

@@ -25,7 +25,7 @@ import type { KafkaRecord } from '../../../../common/protocol/record.ts';
 import { listedCount, startOffsetOf } from '../../../core/metadata/feature-records/fold.ts';
 import { schemasTopicName } from '../../../core/metadata/feature-records/schemas-topic.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
-import { abortedIn } from '../../../log/read/log-reader.ts';
+import { abortedIn } from '../../../log/read/aborted-lookup.ts';
 import { openTransactionsAt } from '../../../log/read/open-transactions.ts';
 import { cutEmptiesLog, type LogCuts } from '../leader/log-cuts.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
@@ -132,7 +132,8 @@ async function returnOffsetInBucket(
     minOneBatch: true,
   });
   releaseChunks(read.chunks);
-  return abortedIn(log, read, cut, cut + 1).reduce((lowest, one) => Math.min(lowest, one.firstOffset), cut);
+  const aborted = (await abortedIn(log, read, cut, cut + 1)) ?? [];
+  return aborted.reduce((lowest, one) => Math.min(lowest, one.firstOffset), cut);
 }
 
 /** A truncation removes whole batches. So a cut within a batch moves to its first offset, and the plan names all its records. */

@@ -13,7 +13,8 @@ import {
   resetMarker,
 } from '../../../core/partition/reset-marker.ts';
 import type { LogStore } from '../../../log/log-store.ts';
-import { abortedBetween } from '../../../log/read/log-reader.ts';
+import { reportReadFailure } from '../../../host/replication/read/read-failure.ts';
+import { abortedBetween } from '../../../log/read/aborted-lookup.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import { committed } from '../../../host/replication/append/transaction-end.ts';
 import type { RuledLeader } from '../../../host/replication/partition-rules.ts';
@@ -108,6 +109,13 @@ export async function resetLog(
   const { offset, markerOffset } = ownReset(leader) ?? appendReset(writer, leader);
   const code = await committed(leader, (markerOffset + 1) as Offset);
   if (code !== errorCode.NONE) return code;
-  const aborted = abortedBetween(leader.stored.log, offset, markerOffset);
-  return { offset, aborted: aborted.map(({ producerId, firstOffset }) => ({ producerId, firstOffset })) };
+  const { log } = leader.stored;
+  try {
+    const aborted = await abortedBetween(log, offset, markerOffset);
+    if (log.closed) return errorCode.NOT_LEADER_OR_FOLLOWER;
+    return { offset, aborted: aborted.map(({ producerId, firstOffset }) => ({ producerId, firstOffset })) };
+  } catch (error) {
+    reportReadFailure(log, error, writer.store.context.logger);
+    return errorCode.KAFKA_STORAGE_ERROR;
+  }
 }

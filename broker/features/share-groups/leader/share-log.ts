@@ -20,7 +20,8 @@ import {
 import { RecordCursor } from '../../../../common/protocol/record-cursor.ts';
 import type { OffsetSpan } from '../rules/partition/offset-ranges.ts';
 import { decompressedPayload, storedBytesMax } from '../../../log/batch/decompressed-payload.ts';
-import { abortedIn, nextOffsetOf } from '../../../log/read/log-reader.ts';
+import { abortedIn } from '../../../log/read/aborted-lookup.ts';
+import { nextOffsetOf } from '../../../log/read/log-reader.ts';
 import type { ReadRange, ReadResult } from '../../../log/read/read-result.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import { reportReadFailure } from '../../../host/replication/read/read-failure.ts';
@@ -120,15 +121,27 @@ export class ShareLog {
     return { offset, limitOffset: this.leader.stored.log.writtenOffset, maxBytes, minOneBatch: true };
   }
 
-  #batchesOf(read: ReadResult, from: number, limit: number): BatchRead {
+  #batchesOf(read: ReadResult, from: number, limit: number): BatchRead | Promise<BatchRead> {
     const { log } = this.leader.stored;
-    // A segment that was removed during the read has lost its list of aborted transactions.
-    if (read.bytes === 0 || log.closed || from < log.logStartOffset || read.end?.segment.removed === true) {
+    const to = read.bytes === 0 ? from : Math.max(from, Math.min(limit, nextOffsetOf(read.parts)));
+    const aborted = this.isReadCommitted && read.bytes > 0 ? abortedIn(log, read, from, to) : [];
+    if (!(aborted instanceof Promise)) return this.#dataOf(read, from, to, aborted);
+    return aborted.then(
+      (found) => this.#dataOf(read, from, to, found),
+      (error: unknown) => {
+        releaseChunks(read.chunks);
+        return this.#failed(from, error);
+      },
+    );
+  }
+
+  #dataOf(read: ReadResult, from: number, to: number, aborted: ReadResult['aborted']): BatchRead {
+    const { log } = this.leader.stored;
+    const isOutdated = log.closed || from < log.logStartOffset || read.end?.segment.removed === true;
+    if (read.bytes === 0 || isOutdated || aborted === undefined) {
       releaseChunks(read.chunks);
       return emptyRead(from, false);
     }
-    const to = Math.max(from, Math.min(limit, nextOffsetOf(read.parts)));
-    const aborted = this.isReadCommitted ? abortedIn(log, read, from, to) : [];
     const batches: DataBatch[] = [];
     for (const bytes of read.parts)
       for (let start = 0; start < bytes.length; start += batchBytes(bytes, start)) {

@@ -14,7 +14,8 @@ import { openAfter } from '../../bucket/rules/open-transactions.ts';
 import { type BucketLimits, bucketLimitsWithin } from '../../../limits.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
-import { abortedBetween, readCold } from '../../../log/read/log-reader.ts';
+import { abortedBetween } from '../../../log/read/aborted-lookup.ts';
+import { readCold } from '../../../log/read/log-reader.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { CatchUpPace } from '../../../host/replication/follower/catch-up-pace.ts';
 import type { BucketCalls } from '../../bucket/bucket-calls.ts';
@@ -165,7 +166,9 @@ export class ObjectUploads {
     const { ports, calls, check } = this.#options;
     const { blocks, endOffset, identity } = draft;
     const epochs = log.epochs.starts.filter(({ startOffset }) => startOffset < endOffset);
-    const aborted = abortedBetween(log, from, endOffset);
+    const aborted = await abortedBetween(log, from, endOffset);
+    // A removed segment has lost its aborted transactions.
+    if (log.closed || log.localStartOffset > from) return undefined;
     const open = openAfter(await this.#openAtStart(order), draft.parts);
     const trailer = encodeTrailer(identity, { blocks, epochs, aborted, open }, ports.crc32c);
     const facts = draft.factsWith(trailer);

@@ -1,8 +1,10 @@
 // Reads data batches from a log of this broker, without markers and empty batches.
 
-import { abortedIn, nextOffsetOf } from '../../../log/read/log-reader.ts';
+import { abortedIn } from '../../../log/read/aborted-lookup.ts';
+import { nextOffsetOf } from '../../../log/read/log-reader.ts';
 import type { ReadRange, ReadResult } from '../../../log/read/read-result.ts';
 import { releaseChunks } from '../../../../common/base/chunk.ts';
+import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import {
   batchBaseOffset,
@@ -38,7 +40,7 @@ export async function readBatches(
   const range = rangeOf(log, wanted);
   if (range === undefined) return emptyRun(wanted);
   const read = readPath.read(log, range);
-  const run = runOf(log, read instanceof Promise ? await read : read, range.offset, wanted);
+  const run = await runOf(log, read instanceof Promise ? await read : read, range.offset, wanted);
   return run ?? readBatches(readPath, log, wanted);
 }
 
@@ -52,7 +54,7 @@ export async function pollBatches(
   if (range === undefined) return emptyRun(wanted);
   const read = readPath.poll(log, range);
   if (read === 'downloading') return read;
-  const run = runOf(log, read instanceof Promise ? await read : read, range.offset, wanted);
+  const run = await runOf(log, read instanceof Promise ? await read : read, range.offset, wanted);
   return run ?? pollBatches(readPath, log, wanted);
 }
 
@@ -70,19 +72,30 @@ function rangeOf(log: PartitionLog, { from, limit }: BatchRange): ReadRange | un
 }
 
 /** Copies the wanted batches, and releases the memory of the read. Returns undefined if it must be repeated. */
-function runOf(
+async function runOf(
   log: PartitionLog,
   read: ReadResult,
   offset: number,
   { limit, isCommitted }: BatchRange,
-): BatchRun | undefined {
+): Promise<BatchRun | undefined> {
   const { parts, chunks } = read;
-  // A segment that was removed during the read has lost its list of aborted transactions.
-  if (isCommitted && (offset < log.logStartOffset || read.end?.segment.removed === true)) {
+  try {
+    const aborted =
+      isCommitted && read.bytes > 0 ? await abortedIn(log, read, offset, nextOffsetOf(parts)) : [];
+    if (aborted === undefined || (isCommitted && offset < log.logStartOffset))
+      return log.closed ? { batches: [], nextOffset: offset } : undefined;
+    return dataOf(parts, offset, limit, aborted);
+  } finally {
     releaseChunks(chunks);
-    return log.closed ? { batches: [], nextOffset: offset } : undefined;
   }
-  const aborted = isCommitted && read.bytes > 0 ? abortedIn(log, read, offset, nextOffsetOf(parts)) : [];
+}
+
+function dataOf(
+  parts: readonly Uint8Array[],
+  offset: number,
+  limit: number,
+  aborted: readonly AbortedTxn[],
+): BatchRun {
   const batches: Uint8Array[] = [];
   let nextOffset = offset;
   for (const bytes of parts)
@@ -95,6 +108,5 @@ function runOf(
         continue;
       batches.push(new Uint8Array(bytes.subarray(at, at + batchBytes(bytes, at))));
     }
-  releaseChunks(chunks);
   return { batches, nextOffset };
 }

@@ -6,7 +6,8 @@
 
 import { type LeaderEpoch, monotonicAdd, type Offset } from '../../../../common/base/brand.ts';
 import { atLevel, fetchHold } from '../../../../common/base/performance-level.ts';
-import { abortedIn, nothingRead, offsetAfter } from '../../../log/read/log-reader.ts';
+import { abortedIn } from '../../../log/read/aborted-lookup.ts';
+import { nothingRead, offsetAfter } from '../../../log/read/log-reader.ts';
 import { type ReadRange, type ReadResult, releaseRead } from '../../../log/read/read-result.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
@@ -440,7 +441,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     }
   }
 
-  #result({ partition, fetchOffset }: FetchTarget, read: ReadResult): FetchResult {
+  #result({ partition, fetchOffset }: FetchTarget, read: ReadResult): FetchResult | Promise<FetchResult> {
     const result = resultOf(partition, read);
     if (read.bytes === 0) return result;
     const { log } = partition.stored;
@@ -448,15 +449,18 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     const isCommitted = this.#options.reader === 'committed';
     // Retention removed the segment while the read waited, so it has later records. The next fetch tells the reader of the gap.
     const hasSkipped = fetchOffset < Math.min(log.logStartOffset, segment?.baseOffset ?? 0);
-    // Retention or compaction removed the segment during the read. Without its list, aborted records would look like committed ones.
-    const lacksAborted = isCommitted && (fetchOffset < log.logStartOffset || segment?.removed === true);
-    if (hasSkipped || lacksAborted) {
+    if (!hasSkipped && !isCommitted) return result;
+    const withAborted = (aborted: FetchResult['aborted'] | undefined): FetchResult => {
+      if (aborted !== undefined && fetchOffset >= log.logStartOffset) return { ...result, aborted };
       releaseAll([result]);
       return resultOf(partition, nothingRead);
-    }
-    if (!isCommitted) return result;
-    const aborted = abortedIn(log, read, fetchOffset, offsetAfter(read));
-    return { ...result, aborted };
+    };
+    const aborted = hasSkipped ? undefined : abortedIn(log, read, fetchOffset, offsetAfter(read));
+    if (!(aborted instanceof Promise)) return withAborted(aborted);
+    return aborted.then(withAborted, (error: unknown) => {
+      releaseAll([result]);
+      return this.#readFailed(partition, error);
+    });
   }
 
   /** A follower that is out of range needs the log start offset, to begin there. */

@@ -6,15 +6,15 @@ const index = 'broker/log/segment/transaction-index.ts';
 export const mutants: readonly PlantedBug[] = [
   {
     name: 'the list of aborted transactions ends at a segment boundary',
-    file: 'broker/log/read/log-reader.ts',
-    find: 'index < log.segments.length; index++',
-    replace: 'index === log.segmentIndexFor(from); index++',
+    file: 'broker/log/read/aborted-lookup.ts',
+    find: 'at < places.length && !search.hasEnded',
+    replace: 'places[at] === log.segmentIndexFor(search.from) && at === low',
     expects: /consumers read offset .* whose outcome is abort/,
   },
   {
     name: 'aborted transactions of truncated records stay',
     file: index,
-    find: 'this.#entries.length = count;',
+    find: 'this.#unwritten.length = countEndedBelow(this.#unwritten, offset);',
     replace: '',
     expects: /consumers skip offset .* whose outcome is commit/,
     seed: 5,
@@ -28,10 +28,10 @@ export const mutants: readonly PlantedBug[] = [
     seed: 161,
   },
   {
-    name: 'a start does not check the lists of aborted transactions',
-    file: 'broker/log/recovery/aborted-transactions.ts',
-    find: 'if (!isRight) await rebuild',
-    replace: 'if (isRight === undefined) await rebuild',
+    name: 'a list of aborted transactions is not compared with its checksum',
+    file: index,
+    find: 'checksum !== (this.#expected ?? checksum)',
+    replace: 'false',
     expects: /consumers read offset .* whose outcome is abort/,
   },
   {

@@ -7,7 +7,8 @@ import { strict as assert } from 'node:assert';
 import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { Prng } from '../../../../common/base/prng.ts';
-import { abortedBetween } from '../../../../broker/log/read/log-reader.ts';
+import { nothingRead } from '../../../../broker/log/read/log-reader.ts';
+import { abortedIn } from '../../../../broker/log/read/aborted-lookup.ts';
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts';
 import {
   attribute,
@@ -59,7 +60,7 @@ function scan(batches: readonly Uint8Array[]): ScannedTransaction[] {
 }
 
 /** Returns the number of batches that it compared. */
-function check(log: PartitionLog, prng: Prng, where: string): number {
+async function check(log: PartitionLog, prng: Prng, where: string): Promise<number> {
   const batches = readAll(log);
   const transactions = scan(batches);
   const end = batches.length === 0 ? log.logEndOffset : batchLastOffset(batches.at(-1)!, 0) + 1;
@@ -75,7 +76,9 @@ function check(log: PartitionLog, prng: Prng, where: string): number {
     assert.equal(stable, end, `${where}: no transaction is open`);
   const from = prng.between(log.logStartOffset, Math.max(log.logStartOffset, stable));
   const to = prng.between(from, Math.max(from, stable));
-  const aborted = abortedBetween(log, from, to);
+  const aborted = await abortedIn(log, nothingRead, from, to);
+  // Compaction has replaced the batches meanwhile.
+  if (aborted === undefined) return check(log, prng, where);
   let compared = 0;
   for (const { end: outcome, batches: offsets, producerId } of transactions)
     for (const offset of offsets.filter((one) => one >= from && one < to)) {
@@ -104,7 +107,7 @@ class TransactionalLog {
     this.#isCompacted = isCompacted;
   }
 
-  check(where: string): number {
+  check(where: string): Promise<number> {
     this.#follower.life.opened.store.endOfTurn();
     return check(this.#follower.stored.log, this.#prng, where);
   }
@@ -177,7 +180,7 @@ class TransactionalLog {
     await life.housekeeping.retainOne(stored, stored.acknowledgeableOffset);
   }
 
-  /** Deletes or changes lists of aborted transactions. A start must rebuild them. */
+  /** Deletes or changes lists of aborted transactions. The broker must rebuild them. */
   damage(disk: SimDisk): void {
     const folder = '/data/t-0';
     if (this.#prng.chance(0.5) || !disk.exists(folder)) return;
@@ -229,7 +232,9 @@ export async function runTransactions(seed: number, steps: number): Promise<numb
   let compared = 0;
   for (let step = 0; step < steps; step++) {
     await log.step();
-    compared += log.check(`seed ${seed}, step ${step}`);
+    follower.life.opened.store.endOfTurn();
+    // A check reads the lists. In some runs, other steps must meet lists that nobody has read since the start.
+    if (seed % 3 !== 1 || step % 10 === 9) compared += await log.check(`seed ${seed}, step ${step}`);
   }
   return compared;
 }
