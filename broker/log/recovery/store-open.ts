@@ -205,7 +205,9 @@ function addOpened(opening: Opening, { identity, config, opened }: OpenedFolder)
   stored.highWatermark = (point?.highWatermark ?? 0) as Offset;
   stored.log.recoveryPoint = (opening.wasClean ? stored.log.writtenOffset : (point?.offset ?? 0)) as Offset;
   if (point !== undefined) opening.checkpointer.adopt(stored, point);
-  stored.checkpointDue = opened.changed;
+  const { needsMark } = stored.log.active.indexes;
+  stored.checkpointDue = opened.changed || needsMark;
+  if (needsMark) opening.store.checkpointAsked = true;
   // After a kill, created and removed files may not be durable yet, so the folder needs a sync. `partition.metadata` needs one too,
   // unless a checkpoint covers records of the log.
   stored.log.namesDirty = opened.changed || !opening.wasClean;

@@ -4,7 +4,7 @@
 // Asynchronous methods reject with IndexChanged, DamagedIndexError and DiskError.
 
 import { type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
-import { ascends, type IndexFormat } from './index-formats.ts';
+import { ascends, type IndexFormat, timeFormat } from './index-formats.ts';
 import type { IndexPages } from './index-pages.ts';
 import {
   DamagedIndexError,
@@ -213,6 +213,8 @@ export class IndexFile {
   }
 
   #guess({ column, target, low, below, high, above, steps }: IndexSearch): number {
+    // Only the first page tells where the timestamps begin.
+    if (below === undefined && column === 'value' && this.#format === timeFormat) return low;
     const from = below?.[column] ?? (column === 'offset' ? this.#segment.baseOffset : 0);
     const share = steps < interpolatedSteps ? (target - from) / (above![column] - from + 1) : 0.5;
     return Math.min(high - 1, low + Math.max(0, Math.floor(share * (high - low))));

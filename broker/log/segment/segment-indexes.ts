@@ -98,6 +98,11 @@ export class SegmentIndexes {
     return this.#source !== 'files' || this.#cutOffset !== undefined;
   }
 
+  /** An earlier release has left these files. Until a checkpoint marks them, a crash would discard them. */
+  get needsMark(): boolean {
+    return this.#source === 'files' && this.segment.size >= this.#markedBytes + this.#limits.syncBytes;
+  }
+
   /** Call it before the log is written, so that a DiskError leaves the segment unchanged. */
   beforeAppend(): void {
     const { unwrittenEntriesMax } = this.segment.context.files.indexPages.limits;

@@ -41,7 +41,7 @@ async function write(bootstrap: string): Promise<void> {
   await producer.disconnect();
 }
 
-test('a start rebuilds the lists of aborted transactions', async (context) => {
+test('a broker rebuilds the lists of aborted transactions', async (context) => {
   const broker = await startCaudal({ settings: { 'transaction.state.log.num.partitions': '1' } });
   context.after(() => broker.remove());
   const client = await WireClient.connect(broker.bootstrap);

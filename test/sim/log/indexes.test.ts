@@ -196,3 +196,17 @@ test('a stop leaves an incomplete time index with a length that release 0.3.0 re
   await history.restart();
   assert.equal(follower.disk.stat(path).size, 44 * 12);
 });
+
+test('the first checkpoint after an upgrade lets the indexes of an idle log survive a crash', async () => {
+  const history = new History(await Follower.start());
+  const { follower } = history;
+  // Earlier releases write no mark.
+  follower.topics.indexLimits = { ...tinyIndexLimits, syncBytes: Infinity };
+  await follower.kill();
+  await history.grow(50);
+  follower.topics.indexLimits = tinyIndexLimits;
+  await history.restart();
+  await follower.checkpoint();
+  await follower.loseUnsynced();
+  assert.equal(follower.disk.stat(follower.stored.log.active.path('.index')).size, 49 * 8);
+});
