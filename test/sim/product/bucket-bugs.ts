@@ -55,7 +55,7 @@ export const bucketBugs: readonly PlantedBug[] = [
     replace: '',
     expects: /at rest, each object is within retention or kept/,
     words,
-    seed: 14,
+    seed: 15,
   },
   {
     name: 'a leader moves the start over a missing object after a clean election',
