@@ -2,6 +2,7 @@
 // the compiled code of Node's own modules, and each start would compile them again.
 
 import { mayUseNodeInternals, nodeFfi } from '../../common/os/node-internals.ts';
+import { MemoryPressure } from './memory-pressure.ts';
 
 const firstCheckMs = 2_000;
 const checkMs = 5_000;
@@ -27,7 +28,27 @@ export function keepHeapSmall(): void {
     // The young generation is small. Its collection would spend more time waiting for other threads than they save.
     setFlag('--no-parallel-scavenge');
     void collectWhenIdle({ isIdleFor, residentBytes, collect }, startBytes);
+    watchMemoryLimit();
   }, firstCheckMs / 2).unref();
+}
+
+function watchMemoryLimit(): void {
+  const limitBytes = process.constrainedMemory();
+  // Without a limit, Node reports 0 or about 2^64.
+  if (limitBytes === 0 || limitBytes > Number.MAX_SAFE_INTEGER) return;
+  const pressure = new MemoryPressure({
+    limitBytes,
+    residentBytes,
+    nowMs: () => performance.now(),
+    setTight: (isTight) => setFlag(`--heap-growing-percent=${isTight ? 25 : 100}`),
+    returnFreePages,
+    collect: () => {
+      collectGarbage({ type: 'major', execution: 'sync' });
+      returnFreePages();
+    },
+  });
+  const check = (): void => void setTimeout(check, pressure.check()).unref();
+  check();
 }
 
 export interface WatchedProcess {
@@ -89,12 +110,14 @@ function collectGarbage(options: NodeJS.GCOptions): void {
 
 export const collectYoungGarbage = (): void => collectGarbage({ type: 'minor', execution: 'sync' });
 
+let trim: ((keptBytes: bigint) => unknown) | undefined;
+
 /** glibc keeps the pages of freed buffers that lie between used ones. Other C libraries do not have this function. */
 function returnFreePages(): void {
   try {
-    nodeFfi()
-      ?.dlopen(null, { malloc_trim: { arguments: ['uint64'], return: 'int32' } })
-      .functions.malloc_trim(0n);
+    trim ??= nodeFfi()?.dlopen(null, { malloc_trim: { arguments: ['uint64'], return: 'int32' } }).functions
+      .malloc_trim;
+    trim?.(0n);
   } catch {
     // The pages stay with the process.
   }

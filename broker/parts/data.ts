@@ -2,7 +2,7 @@
 
 import { onDemand } from '../host/on-demand.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
-import { storageLimits as limits } from '../limits.ts';
+import { sequentialReadLimitsWithin, storageLimits as limits } from '../limits.ts';
 import type { Housekeeping } from '../log/housekeeping.ts';
 import { observeFetchSessions } from '../observe/endpoint-gauges.ts';
 import { FetchSessionCache } from '../server/api/fetch/fetch-session-cache.ts';
@@ -52,7 +52,7 @@ export function dataPart(
     pool: storage.pool,
     crc32c,
     coldReadsMax: limits.coldReadsMax,
-    inAdvance: { timers, limits: limits.sequentialReads },
+    inAdvance: { timers, limits: sequentialReadLimitsWithin(ports.memoryBytesMax) },
     ranges: trust && { ...trust, trustMs, unsentMax: unsentRangesMax },
   });
   const maxBytes = (): number => config().fetchMaxBytes;

@@ -1,0 +1,40 @@
+// The remedies near the memory limit, on a process with a scripted clock and memory.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MemoryPressure } from './memory-pressure.ts';
+
+/** The remedies of each check. The checks are a second apart, and a collection takes 50 ms. */
+function remediesAt(percents: readonly number[], freePercent = 0): string[] {
+  let resident = 0;
+  let nowMs = 0;
+  const remedies: string[] = [];
+  const pressure = new MemoryPressure({
+    limitBytes: 100,
+    residentBytes: () => resident,
+    nowMs: () => nowMs,
+    setTight: (isTight) => remedies.push(isTight ? 'tight' : 'relaxed'),
+    returnFreePages: () => {
+      remedies.push('pages');
+      resident -= freePercent;
+    },
+    collect: () => {
+      remedies.push('collect');
+      nowMs += 50;
+    },
+  });
+  return percents.map((percent) => {
+    resident = percent;
+    nowMs += 1_000;
+    pressure.check();
+    return remedies.splice(0).join();
+  });
+}
+
+test('the heap grows slowly from 60 % of the limit on, until half of the limit is free again', () => {
+  assert.deepEqual(remediesAt([55, 65, 55, 45]), ['', 'tight,pages', '', 'relaxed']);
+});
+
+test('a full collection runs only if the free pages are not enough, and not at each check', () => {
+  assert.deepEqual(remediesAt([90], 10), ['tight,pages']);
+  assert.deepEqual(remediesAt([90, 90, 90, 90]), ['tight,pages,collect', 'pages', 'pages', 'pages,collect']);
+});

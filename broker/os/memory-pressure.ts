@@ -1,0 +1,53 @@
+// Gives up garbage sooner when the process comes near its memory limit. V8 knows only the limit of its heap, and the
+// C library knows none. So a broker with thousands of partitions could be killed while a third of its memory is unused.
+
+/** From this share of the limit on, the heap grows in small steps, and free pages go back to the kernel. */
+const tightShare = 0.6;
+const relaxedShare = 0.5;
+/** From this share on, a full collection is worth its pause. The limit also counts the memory of the kernel. */
+const criticalShare = 0.88;
+/** Each remedy may take this share of the time, also if it does not help. */
+const timeShareMax = 0.02;
+const tightCheckMs = 250;
+const relaxedCheckMs = 1_000;
+
+export interface LimitedProcess {
+  readonly limitBytes: number;
+  residentBytes(): number;
+  nowMs(): number;
+  setTight(isTight: boolean): void;
+  returnFreePages(): void;
+  collect(): void;
+}
+
+export class MemoryPressure {
+  readonly #process: LimitedProcess;
+  readonly #allowedAtMs = { returnFreePages: 0, collect: 0 };
+  #isTight = false;
+
+  constructor(process: LimitedProcess) {
+    this.#process = process;
+  }
+
+  /** Returns the time until the next check. */
+  check(): number {
+    const isTight = this.#isAbove(this.#isTight ? relaxedShare : tightShare);
+    if (isTight !== this.#isTight) this.#process.setTight(isTight);
+    this.#isTight = isTight;
+    if (!isTight) return relaxedCheckMs;
+    if (this.#isAbove(tightShare)) this.#apply('returnFreePages');
+    if (this.#isAbove(criticalShare)) this.#apply('collect');
+    return tightCheckMs;
+  }
+
+  #isAbove(share: number): boolean {
+    return this.#process.residentBytes() > share * this.#process.limitBytes;
+  }
+
+  #apply(remedy: 'returnFreePages' | 'collect'): void {
+    const beganMs = this.#process.nowMs();
+    if (beganMs < this.#allowedAtMs[remedy]) return;
+    this.#process[remedy]();
+    this.#allowedAtMs[remedy] = beganMs + (this.#process.nowMs() - beganMs) / timeShareMax;
+  }
+}
