@@ -1,6 +1,9 @@
 /**
  * All experiments in the order of their run: first those on the shared, warmed-up brokers, then those with brokers of their own.
  */
+import { agedLimited } from './aged/limited.ts';
+import { powerCuts } from './aged/power-cut.ts';
+import { agedStarts } from './aged/starts.ts';
 import { firstRead } from './costs/first-read.ts';
 import { writeCosts } from './costs/writes.ts';
 import type { Experiment } from './experiment.ts';
@@ -45,6 +48,9 @@ export const experiments: readonly Experiment[] = [
   start,
   firstRead,
   volumeRows,
+  agedStarts,
+  agedLimited,
+  powerCuts,
   longTurns,
   groupRows,
   compaction,

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { after, before, suite, test } from 'node:test';
+import { skipWithoutMemoryLimit } from '../test/support/aged/memory-limit.ts';
 import { isLongForm } from '../test/support/length.ts';
 import { run } from '../test/support/process.ts';
 import { skipWithoutGarage } from '../test/support/programs/s3/garage.ts';
@@ -121,6 +122,7 @@ if (isLongForm) {
   );
   testRows('clusters', [31, 34, 36, 38, 39, 80, 94, 95, 96, 112], withoutJava);
   testRows('many copies', [133]);
+  testRows('an aged broker', [130, 131, 132], skipWithoutMemoryLimit);
   testRows('three and six brokers', [120]);
   testRows('the bucket', [89, 90, 115], skip || (await skipWithoutGarage()));
 }

@@ -1,7 +1,9 @@
 /** A new file system on a loop device, whose image is a sparse file on the disk of the benchmark. It needs Linux and root. */
+import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Peer } from '../../test/support/peer.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../test/support/process.ts';
 import { commandProbe, installPackage } from '../../test/support/programs/debian-package.ts';
 
@@ -20,6 +22,7 @@ export type FileSystemName = keyof typeof fileSystems;
 
 export interface LoopVolume {
   readonly folder: string;
+  readonly image: string;
   /** The numbers of the device, such as `7:0`. */
   readonly device: string;
 }
@@ -40,11 +43,34 @@ export async function mountVolume(name: FileSystemName, owned: AsyncDisposableSt
     await mustRun('umount', [folder]);
     process.off('exit', unmountAtExit);
   });
+  return { folder, image, device: await useDirectIo(folder) };
+}
+
+/** Returns the numbers of the device. */
+async function useDirectIo(folder: string): Promise<string> {
   const found = await mustRun('findmnt', ['--noheadings', '--output', 'SOURCE,MAJ:MIN', folder]);
   const [path, device] = found.stdout.toString().trim().split(/\s+/);
   // Otherwise the image would have a second page cache, which each sync would have to write.
   await mustRun('losetup', ['--direct-io=on', path!]);
-  return { folder, device: device! };
+  return device!;
+}
+
+/** Drops all that the file system has not written to its device, kills its only user, and mounts it again. `device` may change. */
+export async function cutPower(
+  { folder, image }: LoopVolume,
+  user: Pick<Peer, 'pid' | 'kill'>,
+): Promise<void> {
+  await installPackage('xfsprogs', commandProbe('xfs_io'));
+  // Otherwise the shutdown would hit the file system around the folder.
+  await mustRun('mountpoint', [folder]);
+  process.kill(user.pid!, 'SIGSTOP');
+  // ext4 knows this call of XFS too.
+  await mustRun('xfs_io', ['-x', '-c', 'shutdown', folder]);
+  await user.kill();
+  await assert.rejects(mkdir(join(folder, 'after-the-cut')), { code: 'EIO' });
+  await mustRun('umount', [folder]);
+  await mustRun('mount', ['-o', 'loop', image, folder]);
+  await useDirectIo(folder);
 }
 
 /** All bytes that the device has written, including the journal. */

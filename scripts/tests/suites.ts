@@ -30,7 +30,14 @@ export const quick: readonly string[] = [
 
 /** Files that are in none of these lists are light. See `Weight`. */
 export const weights: readonly (readonly [Weight, readonly string[]])[] = [
-  ['alone', ['test/kubernetes/e2e/**/*.test.ts', 'test/process/sasl/failing-logins.long.test.ts']],
+  [
+    'alone',
+    [
+      'test/kubernetes/e2e/**/*.test.ts',
+      'test/process/sasl/failing-logins.long.test.ts',
+      'test/clients/aged/*.long.test.ts',
+    ],
+  ],
   ['filler', ['test/sim/**/*.test.ts']],
   [
     'heavy',

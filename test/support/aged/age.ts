@@ -1,7 +1,10 @@
 /** Gives new brokers the history of a year, in the format of release 0.3.0. `shape.ts` describes the result. */
+import assert from 'node:assert/strict';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import { ownClient } from '../own-client.ts';
 import { patienceMs } from '../patience.ts';
 import type { Peer } from '../peer.ts';
+import { until } from '../until.ts';
 import { ClusterClient } from '../wire/cluster-client.ts';
 import { type AgedPartition, writeAgedFolder } from './folder.ts';
 import type { AgedLog } from './log-files.ts';
@@ -31,6 +34,16 @@ export async function withPatientClient<T>(
   } finally {
     await cluster.close();
   }
+}
+
+/** Repeats a change while the controller changes, as clients do. A repeated creation may find its own topic. */
+export function untilAccepted(change: () => Promise<number>): Promise<void> {
+  const isAccepted = async (): Promise<boolean> => {
+    const answer = errorName(await change());
+    assert.match(answer, /^(NONE|TOPIC_ALREADY_EXISTS|NOT_CONTROLLER|REQUEST_TIMED_OUT)$/);
+    return answer === 'NONE' || answer === 'TOPIC_ALREADY_EXISTS';
+  };
+  return until('a controller accepts the change', isAccepted, { pauseMs: 500 });
 }
 
 /**

@@ -37,6 +37,7 @@ export interface AgedPartition {
 
 /** `partitions` are all that the broker has. */
 export function writeAgedFolder(folder: string, partitions: readonly AgedPartition[]): void {
+  const isCaudal = existsSync(join(folder, 'wal'));
   const shared = new Map<AgedFile, string>();
   for (const { topic, topicId, partition, log } of partitions) {
     const directory = join(folder, `${topic}-${partition}`);
@@ -45,6 +46,7 @@ export function writeAgedFolder(folder: string, partitions: readonly AgedPartiti
     writeFileSync(join(directory, 'partition.metadata'), `version: 0\ntopic_id: ${topicId}`);
     writeFileSync(join(directory, 'leader-epoch-checkpoint'), checkpointText(log.point.epochs));
     for (const file of log.files) {
+      if (isCaudal && file.isOnlyInKafka === true) continue;
       const path = join(directory, file.name);
       const original = shared.get(file);
       if (original === undefined) writeSparse(path, file);
@@ -53,7 +55,7 @@ export function writeAgedFolder(folder: string, partitions: readonly AgedPartiti
     }
   }
   writeKafkaCheckpoints(folder, partitions);
-  if (existsSync(join(folder, 'wal'))) writeOwnCheckpoint(folder, partitions);
+  if (isCaudal) writeOwnCheckpoint(folder, partitions);
   const metadata = join(folder, '__cluster_metadata-0');
   for (const name of readdirSync(metadata))
     if (/\.(log|checkpoint)$/.test(name)) raiseLeaderEpochs(join(metadata, name));

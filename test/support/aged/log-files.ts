@@ -15,6 +15,8 @@ export interface AgedFile {
   readonly size: number;
   /** No broker writes to this file, so all logs of a data folder share it by hard links. */
   readonly isShared?: boolean;
+  /** Release 0.3.0 did not write this file. */
+  readonly isOnlyInKafka?: boolean;
 }
 
 /** The files of a partition, and its fields in `caudal-recovery-checkpoint`. */

@@ -38,7 +38,7 @@ const producers = 10;
 const keptBatches = 5;
 /** No new producer of a test gets such an id. */
 const firstProducerId = 2 ** 30;
-/** A fifth of the full shape has aborts: 280,000, or 2 % of ten transactions a second. They lie in the holes. */
+/** Every fifth log has aborts: 280,000 in the full shape, or 2 % of ten transactions a second. They lie in the holes. */
 const abortsOfSegment = 50;
 const headBytes = 72;
 const zeros = new Uint8Array(agedBatchBytes - headBytes);
@@ -73,7 +73,6 @@ export class StreamLogs {
     const end = streamEnd(this.#shape);
     const active = this.#bases.at(-1)!;
     const realFrom = kind === 'readable' ? readableFrom(this.#shape) - 1 : end;
-    const kept = range(end - producers * keptBatches, end).map((offset) => this.#batchAt(offset));
     const aborts = (kind === 'with aborts' ? this.#bases : []).map((base) => ({
       base,
       ...abortsFile(base, firstProducerId - 1, abortsOfSegment),
@@ -83,7 +82,8 @@ export class StreamLogs {
         ...this.#bases.map((base) => this.#segment(base, realFrom)),
         ...this.#indexes,
         ...aborts.map(({ file }) => file),
-        snapshotFile(end, kept.slice(-producers), kept.slice(0, -producers)),
+        ...this.#bases.slice(1).map((base) => ({ ...this.#snapshotAt(base), isOnlyInKafka: true })),
+        this.#snapshotAt(end),
       ],
       point: {
         offset: end,
@@ -97,6 +97,11 @@ export class StreamLogs {
         ...(aborts.length > 0 && { aborted: aborts.map(({ base, checksum }) => [base, checksum] as const) }),
       },
     };
+  }
+
+  #snapshotAt(end: number): AgedFile {
+    const kept = range(end - producers * keptBatches, end).map((offset) => this.#batchAt(offset));
+    return snapshotFile(end, kept.slice(-producers), kept.slice(0, -producers));
   }
 
   #endOf(base: number): number {

@@ -12,8 +12,10 @@ export interface AgedShape {
   readonly partitions: number;
   /** Of each partition of a stream, with the active one. At least 2. */
   readonly segments: number;
-  /** Batches of a sealed segment: a multiple of 8, from 512 to 65,536. */
+  /** Batches of a sealed segment: a multiple of 4, from 512 to 65,536. */
   readonly segmentBatches: number;
+  /** Real batches at the end of each readable partition. */
+  readonly readableBatches: number;
 }
 
 /** 8 TB in 3,000 replicas and 30,000 segments. They take 1.6 GB of a disk. */
@@ -23,13 +25,15 @@ export const fullShape: AgedShape = {
   partitions: 50,
   segments: 14,
   segmentBatches: 18_088,
+  readableBatches: 10_000,
 };
 
-/** `fullShape` with a share of its topics. */
+/** `fullShape` with a share of its topics and of its real batches. */
 export const shareOfFull = (share: number): AgedShape => ({
   ...fullShape,
   streams: Math.ceil(fullShape.streams * share),
   tables: Math.ceil(fullShape.tables * share),
+  readableBatches: Math.ceil(fullShape.readableBatches * share),
 });
 
 export const agedBatchBytes = 16_384;
@@ -52,8 +56,8 @@ export const tableNames = ({ tables }: AgedShape): string[] =>
 export const segmentBase = (shape: AgedShape, segment: number): number =>
   streamStart + segment * shape.segmentBatches;
 export const streamEnd = (shape: AgedShape): number => segmentBase(shape, shape.segments - 0.5);
-/** The last eighth of the last sealed segment begins here. */
-export const readableFrom = (shape: AgedShape): number => segmentBase(shape, shape.segments - 1.125);
+export const readableFrom = (shape: AgedShape): number =>
+  Math.max(streamStart, streamEnd(shape) - shape.readableBatches);
 
 export const storedBytes = (shape: AgedShape): number =>
   shape.streams * shape.partitions * (streamEnd(shape) - streamStart) * agedBatchBytes;
