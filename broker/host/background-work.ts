@@ -141,6 +141,7 @@ export class BackgroundWork {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.cleaner.stop();
+    this.housekeeping.stop();
     this.#options.storage.store.deletions.stop();
     for (const timer of this.#timers.values()) timer.cancel();
     await Promise.all([...this.#running, this.#kept.stop()]);

@@ -11,6 +11,7 @@ import type { LogStore } from './log-store.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { expiredSegments, type RetentionFacts } from './retention.ts';
 import { sealedSegments } from './segment/sealed-segments.ts';
+import type { Segment } from './segment/segment.ts';
 import { boundFirstTimestamp, retentionTime } from './segment/segment-age.ts';
 import type { StoredPartition } from './stored-partition.ts';
 
@@ -41,6 +42,11 @@ const retentionDueMs = 1000;
 const stalledDueMs = 5000;
 /** Time between two tests if a full disk has space again. */
 const spaceTestMs = 10_000;
+/**
+ * Segments of an earlier run whose times one pass of retention reads although it does not need them. Forecasts
+ * use these times. With all of them, the first pass of a large broker would delete nothing for minutes.
+ */
+const spareReadsOfPass = 1024;
 
 export class Housekeeping {
   readonly #store: LogStore;
@@ -49,6 +55,8 @@ export class Housekeeping {
   #checkpointedBytes = 0;
   #checkpointedAt = 0;
   #testedAt = 0;
+  #spareReads = spareReadsOfPass;
+  #isStopped = false;
   /** Logs whose expired segments wait for a checkpoint, with the offset up to which they may be deleted. */
   readonly #retentionDue = new Map<StoredPartition, Permit>();
   /** The same logs after the checkpoint. */
@@ -133,8 +141,14 @@ export class Housekeeping {
       if (!(error instanceof DiskError)) throw error;
       this.#store.onWriteFailure(error);
     }
+    this.#spareReads = spareReadsOfPass;
     await this.#store.runDeletions();
     return count;
+  }
+
+  /** A running pass of retention skips its remaining logs, so that a shutdown need not wait for them. */
+  stop(): void {
+    this.#isStopped = true;
   }
 
   /** Seals the active segment if it is due, and describes the log. Undefined if the log is closed or the disk fails. */
@@ -148,10 +162,11 @@ export class Housekeeping {
     }
   }
 
-  /** Returns false if the log is closed. */
+  /** Returns false if the log is closed, or after `stop`. */
   async #prepare(log: PartitionLog, limit: Offset): Promise<boolean> {
     const { clock, budget } = this.#store.context;
     if (budget.isSpent()) await budget.nextSlice();
+    if (this.#isStopped) return false;
     if (!log.closed) await this.#learnTimes(log, clock.wall());
     if (log.closed) return false;
     if (this.#rollsByAge(log, clock.wall(), limit) || rollsBySize(log)) {
@@ -218,13 +233,19 @@ export class Housekeeping {
     return dropped;
   }
 
-  /** Finds the newest timestamp of each segment from an earlier run, in its last index entries. */
+  /** Finds the newest timestamp of segments from an earlier run, in their last index entries. */
   async #learnTimes(log: PartitionLog, now: number): Promise<void> {
     boundFirstTimestamp(log.active, now);
     // The active segment is read only when its first record has expired; otherwise not all of its records can have.
     const isOld = isExpired(log, log.active.firstTimestamp, now);
-    for (const segment of isOld ? log.segments.slice() : log.segments.slice(0, -1)) {
+    const segments = isOld ? log.segments.slice() : log.segments.slice(0, -1);
+    let dueCount: number | undefined;
+    for (const [index, segment] of segments.entries()) {
       if (segment.knownMaxTimestamp !== undefined || log.closed) continue;
+      // The announcement of an expiry by size has the time too.
+      dueCount ??= expiredSegments({ ...factsOf(log, log.logEndOffset), highWatermark: Infinity }, now);
+      const isNeeded = index < dueCount || mayExpireAfter(log, segments[index - 1], now);
+      if (!isNeeded && this.#spareReads-- <= 0) return;
       try {
         await segment.indexes.complete();
         // Thousands of old segments must not push the active ones out of the pool.
@@ -246,6 +267,12 @@ export class Housekeeping {
     const expired = newest !== undefined && isExpired(log, newest, now);
     return expired || (log.logStartOffset >= log.writtenOffset && log.logStartOffset > active.baseOffset);
   }
+}
+
+/** Segments expire in order. A tiered log also has a local retention, which needs all its times. */
+function mayExpireAfter(log: PartitionLog, previous: Segment | undefined, now: number): boolean {
+  if (previous === undefined || previous.removed || log.hasRemoteRecords) return true;
+  return isExpired(log, retentionTime(previous, log.config) ?? -1, now);
 }
 
 /** True when a record with this timestamp is older than retention.ms. */

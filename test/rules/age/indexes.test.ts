@@ -49,7 +49,7 @@ class CountedLog {
     for (let offset = 0; offset < segments * batches; offset++) {
       if (offset % batches === 0) stored.log.roll();
       life.opened.store.append(stored, batchAt(offset), undefined, 0 as LeaderEpoch);
-      if (offset % 100 === 99) life.opened.store.endOfTurn();
+      if (offset % 100 === 99 || batches === 1) life.opened.store.endOfTurn();
     }
     await follower.checkpoint();
     follower.damage = (disk) => counted.#watch(disk);
@@ -209,4 +209,18 @@ test('a pass of retention asks the budget for long work before each log', async 
   Object.assign(follower.life.opened.store.context, { budget });
   await follower.life.housekeeping.retain(() => 0 as Offset);
   assert.ok(pauses >= 2, `${pauses} pauses`);
+});
+
+test('a pass of retention reads the times of a limited number of unexpired segments, and none after a stop', async () => {
+  const counted = await CountedLog.filled(2100, 1, () => timedBatch([2 ** 50]));
+  await counted.restart();
+  const { housekeeping } = counted.follower.life;
+  const knownAfterPass = async (): Promise<number> => {
+    await housekeeping.retain(() => 0 as Offset);
+    return counted.log.segments.filter((one) => one.knownMaxTimestamp !== undefined).length;
+  };
+  assert.equal(await knownAfterPass(), 1025);
+  assert.equal(await knownAfterPass(), 2049);
+  housekeeping.stop();
+  assert.equal(await knownAfterPass(), 2049);
 });
