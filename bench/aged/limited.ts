@@ -1,6 +1,7 @@
 /** Row 131: the memory and the longest turns of a broker with 8 TB, under a memory limit. It needs root. */
 import assert from 'node:assert/strict';
 import type { Timeline } from '../../console/api/timeline.ts';
+import { removeAged } from '../../test/support/aged/age.ts';
 import { MemoryLimit } from '../../test/support/aged/memory-limit.ts';
 import { useOf } from '../../test/support/aged/process-use.ts';
 import { shareOfFull, streamNames } from '../../test/support/aged/shape.ts';
@@ -19,14 +20,17 @@ import {
 } from './aged-broker.ts';
 import { TurnProbe } from './turn-probe.ts';
 
-async function viewTimelines(target: AgedTarget): Promise<void> {
+/** Returns the number of timelines that the console has given up, because the broker was too slow. */
+async function viewTimelines(target: AgedTarget): Promise<number> {
+  let late = 0;
   const running = await startConsole(target);
   try {
     for (const topic of streamNames(target.shape).slice(0, 10)) {
       const { gaps, partitions } = await running.json<Timeline>(`/topics/${topic}/timeline`);
-      assert.deepEqual(gaps, []);
-      assert.ok(partitions.every(({ offsets }) => new Set(offsets).size > target.shape.segments));
+      if (gaps.length > 0) late++;
+      else assert.ok(partitions.every(({ offsets }) => new Set(offsets).size > target.shape.segments));
     }
+    return late;
   } finally {
     await running.stop();
   }
@@ -57,6 +61,7 @@ export const agedLimited: Experiment = {
     turn('agedTimelineTurn', 'timelines'),
     turn('agedReadTurn', 'ten cold readers'),
     turn('agedCheckpointTurn', 'writes and checkpoints'),
+    ownMeasure({ key: 'agedLateTimelines', row, metric: 'timeouts of the console', unit: 'timelines' }, 0),
   ],
   async run(side, { share }) {
     if (!side.ours) return { figures: {} };
@@ -64,7 +69,7 @@ export const agedLimited: Experiment = {
     const limit = owned.use(new MemoryLimit(512 << 20));
     const probe = new TurnProbe(owned.adopt(await temporaryFolder('turns'), removeFolder));
     const peer = await startCaudal({ settings: { 'log.retention.check.interval.ms': '5000' } });
-    owned.defer(() => peer.remove());
+    owned.defer(() => removeAged(peer));
     const broker = new Broker('caudal', peer);
     const shape = shareOfFull(share);
     const target = { bootstrap: peer.bootstrap, shape };
@@ -75,7 +80,7 @@ export const agedLimited: Experiment = {
     const firstStartTurn = probe.takeLongestMs();
     await expireOldest(target, streamNames(shape));
     figures['agedRetentionTurn'] = probe.takeLongestMs();
-    await viewTimelines(target);
+    figures['agedLateTimelines'] = await viewTimelines(target);
     figures['agedTimelineTurn'] = probe.takeLongestMs();
     await readHistory(target);
     figures['agedReadTurn'] = probe.takeLongestMs();

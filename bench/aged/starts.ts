@@ -1,4 +1,5 @@
 /** Row 130: the starts of a broker with 8 TB, beside Apache Kafka on the same logs. */
+import { removeAged } from '../../test/support/aged/age.ts';
 import { shareOfFull, streamNames } from '../../test/support/aged/shape.ts';
 import { writeEverywhere } from '../../test/support/aged/uses.ts';
 import type { Experiment } from '../experiment.ts';
@@ -12,7 +13,7 @@ const start = {
 
 export const agedStarts: Experiment = {
   name: 'start with 8 TB',
-  how: 'time from the start of the process to the first acknowledged record. Each broker has the same [generated logs](aged-brokers.md), whose files are in the page cache: 8 TB in 3,000 partitions. They have only 16,000 segments, so that Kafka needs fewer than 20,000 descriptors. 2,000 partitions get a record before the kill. Kafka would then read 600 GB of active segments, but cuts each at its first hole. So its figure after the kill leaves out that scan',
+  how: 'time from the start of the process to the first acknowledged record. Each broker has the same [generated logs](aged-brokers.md), written just before: 8 TB in 3,000 partitions. They have only 16,000 segments, so that Kafka needs fewer than 20,000 descriptors. 2,000 partitions get a record before the kill. Kafka would then read 600 GB of active segments, but cuts each at its first hole. So its figure after the kill leaves out that scan',
   regime: 'page cache (Kafka), durable (Caudal)',
   usesSharedBrokers: false,
   warmUp: false,
@@ -34,7 +35,7 @@ export const agedStarts: Experiment = {
       if (side.kind === 'caudal') await requireRecords(broker, shape, streamNames(shape));
       return { figures: { agedCleanStart, agedKilledStart } };
     } finally {
-      await broker.peer.remove();
+      await removeAged(broker.peer);
     }
   },
 };

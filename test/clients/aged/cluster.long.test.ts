@@ -10,7 +10,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ageBrokers } from '../../support/aged/age.ts';
+import { ageBrokers, removeAged } from '../../support/aged/age.ts';
 import { MemoryLimit, skipWithoutMemoryLimit } from '../../support/aged/memory-limit.ts';
 import { shareOfFull, storedBytes, streamNames } from '../../support/aged/shape.ts';
 import { expireOldest, lookUpTimes, readHistory } from '../../support/aged/uses.ts';
@@ -166,7 +166,8 @@ test('three aged brokers with 512 MiB lose no record, and their memory and descr
 }, async () => {
   await using owned = new AsyncDisposableStack();
   const limits = [1, 2, 3].map(() => owned.use(new MemoryLimit(512 << 20)));
-  const cluster = owned.adopt(await CaudalCluster.start(3, settings), (started) => started.remove());
+  const cluster = await CaudalCluster.start(3, settings);
+  owned.defer(async () => void (await Promise.all(cluster.brokers.values().map(removeAged))));
   const brokers = Array.from(
     cluster.brokers,
     ([id, peer]): LimitedBroker => ({ id, peer, limit: limits[id - 1]!, samples: [], isRestarting: false }),

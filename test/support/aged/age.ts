@@ -4,6 +4,7 @@ import { errorName } from '../../../common/protocol/error-codes.ts';
 import { ownClient } from '../own-client.ts';
 import { patienceMs } from '../patience.ts';
 import type { Peer } from '../peer.ts';
+import { mustRun } from '../process.ts';
 import { until } from '../until.ts';
 import { ClusterClient } from '../wire/cluster-client.ts';
 import { type AgedPartition, writeAgedFolder } from './folder.ts';
@@ -86,4 +87,11 @@ export async function ageBrokers(
   });
   await Promise.all(brokers.map((broker) => broker.stop()));
   for (const { dataFolder } of brokers) writeAgedFolder(dataFolder, partitions);
+}
+
+/** `rm` removes the 100,000 files of a broker much faster than Node. */
+export async function removeAged(broker: Peer): Promise<void> {
+  await broker.kill();
+  await mustRun('rm', ['-rf', broker.dataFolder], { timeoutMs: 5 * patienceMs });
+  await broker.remove();
 }
