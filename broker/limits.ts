@@ -216,13 +216,6 @@ export const storageLimits: StorageLimits = {
   fetchSessionPartitionsMax: 500_000,
 };
 
-/** The blocks that readers share take at most a sixteenth of the memory limit, unless `bytesMax` is higher. */
-export function sequentialReadLimitsWithin(memoryBytesMax: number = Infinity): SequentialReadLimits {
-  const limits = storageLimits.sequentialReads;
-  const share = Math.max(limits.bytesMax, memoryBytesMax / 16);
-  return { ...limits, sharedBytesMax: Math.min(limits.sharedBytesMax, share) };
-}
-
 /**
  * Largest batch, also if `max.message.bytes` is higher. While a batch is written, it uses up to three times its size in
  * memory. A batch larger than `log.wal.file.bytes` needs files of its size in the write-ahead log, at most two.

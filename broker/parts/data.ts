@@ -2,7 +2,8 @@
 
 import { onDemand } from '../host/on-demand.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
-import { sequentialReadLimitsWithin, storageLimits as limits } from '../limits.ts';
+import { storageLimits as limits } from '../limits.ts';
+import { sequentialReadLimitsWithin } from '../log/read/sequential-limits.ts';
 import type { Housekeeping } from '../log/housekeeping.ts';
 import { observeFetchSessions } from '../observe/endpoint-gauges.ts';
 import { FetchSessionCache } from '../server/api/fetch/fetch-session-cache.ts';

@@ -1,6 +1,6 @@
 /** The real records of the long run. Each load has one producer and a group of two members, in the program of `ledger/`. */
 import assert from 'node:assert/strict';
-import { globSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { untilAccepted, withPatientClient } from '../../support/aged/age.ts';
 import { epochsOfYear, streamEnd, streamNames, tableNames } from '../../support/aged/shape.ts';
@@ -99,6 +99,14 @@ export async function startLoads(
 export const statusOf = async (ledger: JsonLines, finish = false): Promise<LedgerStatus> =>
   (await ledger.ask({ finish }, patienceMs)) as unknown as LedgerStatus;
 
+const pathsIn = (folder: string, pattern: RegExp): string[] =>
+  readdirSync(folder)
+    .filter((name) => pattern.test(name))
+    .map((name) => join(folder, name));
+
+const segmentsOf = (folder: string, topic: string): string[] =>
+  pathsIn(folder, new RegExp(`^${topic}-\\d+$`)).flatMap((partition) => pathsIn(partition, /\.log$/));
+
 /** Acknowledged bytes of a new topic that none of these data folders has any more. */
 export function removedBytes(
   { ackedBytes }: LedgerStatus,
@@ -106,7 +114,7 @@ export function removedBytes(
   folders: readonly string[],
 ): number {
   const kept = folders.map((folder) =>
-    globSync(join(folder, `${topic}-*`, '*.log')).reduce(
+    segmentsOf(folder, topic).reduce(
       (sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0),
       0,
     ),

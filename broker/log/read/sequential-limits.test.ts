@@ -1,7 +1,7 @@
 // Limits that follow the memory limit of the process.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sequentialReadLimitsWithin } from './limits.ts';
+import { sequentialReadLimitsWithin } from './sequential-limits.ts';
 
 test('readers share 32 to 128 MiB of blocks, by the memory limit', () => {
   const sharedMiB = (limitMiB: number): number =>
