@@ -99,8 +99,10 @@ export class Checkpointer {
     }
   }
 
-  #isDue({ checkpointDue, synced }: StoredPartition): boolean {
+  #isDue({ checkpointDue, synced, log }: StoredPartition): boolean {
     if (checkpointDue || synced === undefined) return true;
+    // A reader has rebuilt lists of aborted transactions.
+    if ((synced.segmentChanges ?? 0) !== log.segmentChanges) return true;
     return this.#store.isClosed && scanOffsetOf(synced.point) < synced.point.offset;
   }
 

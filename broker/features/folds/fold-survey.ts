@@ -30,10 +30,7 @@ import { isMirrored } from '../../core/metadata/feature-records/topic-mirror.ts'
 
 type LeaderReport = Omit<SurveyFoldResponsePartition, 'index'>;
 
-/**
- * Estimates the bytes of a target after its join offset. If the index of the segment with the join offset is not in memory, that segment is
- * not counted. Objects count once they are listed.
- */
+/** Estimates the bytes of a target after its join offset. Objects count once they are listed. */
 function bytesSinceJoin({ fold, leader }: FoldingLeader): number {
   const { log } = leader.stored;
   const from = Math.max(joinOffsetOf(fold, leader.partition), log.logStartOffset);

@@ -20,7 +20,6 @@ import {
   batchHeader,
   batchLastOffset,
   batchLeaderEpoch,
-  batchMaxTimestamp,
   batchProducerEpoch,
   batchProducerId,
   batchRecordsCount,
@@ -34,6 +33,7 @@ import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import type { ProducerEntry } from '../../core/partition/producer-state.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import { abortedBetween } from '../read/aborted-lookup.ts';
+import { indexedTimestamp } from '../segment/batch-headers.ts';
 import type { ScannedBatch } from '../segment/batch-scan.ts';
 import type { AppendedBatch, Segment } from '../segment/segment.ts';
 import { deletionTime, emptied, recordStays, RecordsWriter, type RetentionRules } from './batch-retention.ts';
@@ -268,7 +268,7 @@ export class SegmentCopy {
   #gather(bytes: Uint8Array): void {
     const lastOffset = batchLastOffset(bytes, 0);
     const isEmpty = batchRecordsCount(bytes, 0) === 0;
-    const maxTimestamp = isEmpty ? -1 : batchMaxTimestamp(bytes, 0);
+    const maxTimestamp = indexedTimestamp(bytes, 0);
     this.#buffers.push(bytes);
     // Without its marker, a consumer would also skip the next transactions of the producer.
     const aborted = isEmpty ? undefined : this.#aborted.get(lastOffset);

@@ -11,12 +11,12 @@ import type { Clock } from '../../../common/port/clock.ts';
 import type { Random } from '../../../common/port/random.ts';
 import type { KeptRange } from '../../core/removal/reasons.ts';
 import { earlyRetentionShare, hasUsedRetention, retentionEndOf } from '../../core/removal/source-start.ts';
-import { DiskError } from '../../../common/port/disk.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import { abortedBetween } from '../read/aborted-lookup.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { Segment } from '../segment/segment.ts';
 import {
+  anyProducerId,
   bytesOfPieces,
   entryFolder,
   type KeptPiece,
@@ -66,7 +66,8 @@ async function transactionsIn(log: PartitionLog, { from, end }: KeptRange): Prom
     for (const { producerId, firstOffset, lastOffset } of await abortedBetween(log, from, end))
       aborted.push({ producerId: Number(producerId), firstOffset, lastOffset, outcome: 'aborted' });
   } catch (error) {
-    throw error instanceof CorruptLogError ? new DiskError('io', error.path, error.message) : error;
+    if (!(error instanceof CorruptLogError)) throw error;
+    open.push({ producerId: anyProducerId, firstOffset: from, lastOffset: end - 1, outcome: 'undecided' });
   }
   return [...aborted, ...open];
 }

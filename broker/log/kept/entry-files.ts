@@ -34,6 +34,9 @@ export interface KeptPiece {
   readonly linkedBase: number;
 }
 
+/** Stands for all producers if damage hides which transactions were aborted. */
+export const anyProducerId = -1;
+
 /** The batches of this producer from `firstOffset` to `lastOffset` are not known to be committed. */
 export interface KeptTransaction {
   readonly producerId: number;

@@ -15,6 +15,7 @@ import {
   type KeptTransaction,
   piecePath,
   type EntryOnDisk,
+  anyProducerId,
 } from './entry-files.ts';
 import type { KeptDataBatch, KeptRead } from './kept-records.ts';
 import { hasData } from './segment-part.ts';
@@ -33,7 +34,7 @@ function outcomeOfBatch(
   const id = batchProducerId(batch, 0);
   const found = transactions.find(
     ({ producerId, firstOffset, lastOffset }) =>
-      producerId === id && firstOffset <= offset && offset <= lastOffset,
+      (producerId === id || producerId === anyProducerId) && firstOffset <= offset && offset <= lastOffset,
   );
   return found?.outcome ?? 'committed';
 }

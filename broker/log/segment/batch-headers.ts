@@ -6,6 +6,7 @@ import {
   batchBytes,
   batchHeaderBytes,
   batchLastOffset,
+  batchMaxTimestamp,
   batchNewestTime,
   batchRecordsCount,
 } from '../../../common/protocol/record-batch.ts';
@@ -22,6 +23,8 @@ export interface IndexedBatch {
 export interface PlacedHeader extends IndexedBatch {
   readonly baseOffset: number;
   readonly position: number;
+  /** The field of the header. A time entry may have it instead, for example that of an empty batch. */
+  readonly statedTimestamp: number;
 }
 
 const readBytesMin = 4096;
@@ -73,6 +76,7 @@ const headerAt = (bytes: Uint8Array, at: number, position: number): PlacedHeader
   length: batchBytes(bytes, at),
   lastOffset: batchLastOffset(bytes, at),
   maxTimestamp: indexedTimestamp(bytes, at),
+  statedTimestamp: batchMaxTimestamp(bytes, at),
   baseOffset: batchBaseOffset(bytes, at),
   position,
 });

@@ -78,7 +78,8 @@ export async function checkedEntry(indexes: CheckedIndexes, offset: number): Pro
 export async function checkTime(indexes: CheckedIndexes, { offset, value }: IndexEntry): Promise<number> {
   const from = (await checkedEntry(indexes, offset))?.value ?? 0;
   const header = await firstHeader(indexes.segment, from, ({ lastOffset }) => lastOffset >= offset);
-  return header?.maxTimestamp === value ? header.position : reportMismatch(indexes, offset);
+  if (header?.maxTimestamp === value || header?.statedTimestamp === value) return header.position;
+  return reportMismatch(indexes, offset);
 }
 
 /**

@@ -1,0 +1,89 @@
+// A rebuild reads a whole segment, or for aborted transactions a whole log. So it must not run for intact files,
+// or twice for the same damage. If it fails, the other logs of the disk stay online.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { emptyBatches } from '../../../broker/log/batch/empty-batches.ts';
+import { abortedBetween } from '../../../broker/log/read/aborted-lookup.ts';
+import { closeLogStore } from '../../../broker/log/recovery/store-open.ts';
+import type { Segment } from '../../../broker/log/segment/segment.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import { attribute } from '../../../common/protocol/record-batch.ts';
+import { encodeMarker } from '../../../common/protocol/transaction-marker.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
+import { CompactionFixture } from './compaction-fixture.ts';
+import { Follower } from './follower.ts';
+import { timedBatch } from './log-fixture.ts';
+
+async function assertNoRebuild(segment: Segment): Promise<void> {
+  const { indexVersion } = segment;
+  assert.ok(await segment.indexes.timeBelow('value', Infinity));
+  assert.equal(segment.indexVersion, indexVersion, 'the indexes were rebuilt');
+}
+
+test('the time entry of an empty batch is no damage', async () => {
+  const follower = await Follower.start();
+  await follower.copy(0, 1, emptyBatches({ from: 0, end: 5, leaderEpoch: 1, timestamp: 1000 }, crc32c)[0]);
+  await follower.copy(5, 1, timedBatch([1000]));
+  await assertNoRebuild(follower.stored.log.active);
+});
+
+test('the time entry of a batch that has lost its newest record is no damage', async () => {
+  const fixture = await CompactionFixture.open();
+  const key = Buffer.from('key');
+  await fixture.append(
+    batchOf([2000, 1000].map((timestamp) => ({ ...record('value', { timestamp }), key }))),
+  );
+  await fixture.clean();
+  await assertNoRebuild(fixture.log.segments[0]!);
+});
+
+async function restart(follower: Follower): Promise<void> {
+  const { store, checkpointer } = follower.life.opened;
+  await closeLogStore(store, checkpointer, 1);
+  await follower.kill();
+}
+
+/** Four segments: a plain batch, an aborted batch, its marker, a plain batch. The list of aborts is lost. */
+async function withLostList(): Promise<Follower> {
+  const follower = await Follower.start();
+  const producer = { producerId: 1, producerEpoch: 0 };
+  const batches = [
+    timedBatch([1]),
+    batchOf([record('value')], { ...producer, attributes: attribute.transactional, baseSequence: 0 }),
+    encodeMarker({ ...producer, kind: 'abort', coordinatorEpoch: 0 }, 1, crc32c),
+    timedBatch([1]),
+  ];
+  for (const [offset, batch] of batches.entries()) {
+    follower.stored.log.roll();
+    await follower.copy(offset, 1, batch);
+  }
+  await restart(follower);
+  follower.disk.remove(follower.stored.log.segments[2]!.path('.txnindex'));
+  return follower;
+}
+
+test('a checkpoint stores the checksum of a rebuilt list, also if its log is idle', async () => {
+  const follower = await withLostList();
+  await follower.stored.log.segments[2]!.transactions.verify();
+  await follower.copy(4, 1);
+  await restart(follower);
+  assert.equal((await abortedBetween(follower.stored.log, 0, 4)).length, 1);
+  await restart(follower);
+  const { transactions } = follower.stored.log.segments[2]!;
+  await transactions.verify();
+  assert.equal(transactions.isDamaged, false);
+});
+
+test('kept transactions are undecided if both their list and their log are damaged', async () => {
+  const follower = await withLostList();
+  const { store } = follower.life.opened;
+  const { logPath, size } = follower.stored.log.segments[2]!;
+  follower.disk.open(logPath, 'write').writeSync([Uint8Array.of(99)], size - 1);
+  await store.truncator.restartAt(follower.stored, 0 as Offset, 'unclean-election');
+  assert.notEqual(store.state, 'offline');
+  const { id } = store.kept.list()[0]!;
+  assert.equal((await store.kept.read(id, 0, 1))?.batches[0]?.outcome, 'committed');
+  assert.equal((await store.kept.read(id, 1, 1))?.batches[0]?.outcome, 'undecided');
+});
