@@ -122,7 +122,8 @@ class AgedRun {
     const target = { bootstrap: this.#cluster.bootstrap, shape };
     say(`retention in ${streams.length} streams, lookups, and ten cold readers`);
     await expireOldest(target, streams);
-    for (const stream of streams.slice(0, 2)) await lookUpTimes(target, stream);
+    // Other streams in each quarter would open more and more segments, up to the limit of open files.
+    for (const stream of streamNames(shape).slice(0, 2)) await lookUpTimes(target, stream);
     await readHistory(target);
   }
 
