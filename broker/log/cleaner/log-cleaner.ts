@@ -15,6 +15,7 @@ import { storedBytesMax } from '../batch/decompressed-payload.ts';
 import { isCompacted } from '../log-config.ts';
 import { abortedBetween } from '../read/aborted-lookup.ts';
 import type { LogStore } from '../log-store.ts';
+import { removeSnapshotsInTransactions } from '../producers/snapshot-rules.ts';
 import { sealedSegments } from '../segment/sealed-segments.ts';
 import { Segment } from '../segment/segment.ts';
 import { swapSegments } from '../segment/segment-swap.ts';
@@ -238,6 +239,9 @@ export class LogCleaner {
         (one) => one.baseOffset < range.end && one.nextOffset > range.start,
       );
       const transactions = new CleanedTransactions(await abortedBetween(log, log.logStartOffset, range.end));
+      // Only an earlier cleaning gives a marker its deletion time.
+      if (limits.removesMarkers)
+        await removeSnapshotsInTransactions(log, log.cleanedOffset, store.context.budget);
       const end = await buildOffsetMap({ ...range, segments }, map, transactions, pass);
       // A truncation may have begun meanwhile. It has read `cleaningEnd` already, to decide if the log must be copied again.
       if (end <= range.start || end > (this.#options.stableOffset(stored) ?? -1)) return false;

@@ -14,19 +14,27 @@ export const snapshotOffsets = (names: readonly string[]): number[] =>
 export const fileNames = ({ disk, directory }: SegmentContext): readonly string[] =>
   disk.list(directory).map(({ name }) => name);
 
+/** Returns undefined if the snapshot is missing or damaged. Throws DiskError. */
+export function readSnapshot(
+  { disk, directory, crc32c }: SegmentContext,
+  offset: number,
+): ProducerEntry[] | undefined {
+  const bytes = readFileIfAny(disk, snapshotPath(directory, offset));
+  return bytes && decodeProducerSnapshot(bytes, crc32c);
+}
+
 /**
  * Reads the newest valid snapshot at or below `limit` among the files `names`. The segments begin at `first`. An older snapshot is useless,
  * because the deleted batches after it may have ended a transaction. Throws DiskError.
  */
 export function newestSnapshot(
-  { disk, directory, crc32c }: SegmentContext,
+  context: SegmentContext,
   names: readonly string[],
   { first, limit }: { readonly first: number; readonly limit: number },
 ): { readonly offset: number; readonly entries: readonly ProducerEntry[] } | undefined {
   const offsets = snapshotOffsets(names).filter((offset) => first <= offset && offset <= limit);
   for (const offset of offsets.sort((a, b) => b - a)) {
-    const bytes = readFileIfAny(disk, snapshotPath(directory, offset)) ?? new Uint8Array(0);
-    const entries = decodeProducerSnapshot(bytes, crc32c);
+    const entries = readSnapshot(context, offset);
     if (entries !== undefined) return { offset, entries };
   }
   return undefined;

@@ -5,7 +5,7 @@
 import { isNoSpace } from '../../../common/port/disk.ts';
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import type { SnapshotPlace } from '../files/recovery-checkpoint.ts';
-import { syncSnapshot } from '../files/snapshot-files.ts';
+import { readSnapshot, syncSnapshot } from '../files/snapshot-files.ts';
 import type { LogStore } from '../log-store.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { StoredPartition } from '../stored-partition.ts';
@@ -54,6 +54,29 @@ export async function pruneSnapshots(
     if (log.closed || log.truncations !== truncations) return;
     snapshots.remove(offset);
   }
+}
+
+/**
+ * Must precede a compaction that may remove markers below `end`. A scan from an earlier snapshot would never
+ * find the end of its open transactions. Rejects with DiskError.
+ */
+export async function removeSnapshotsInTransactions(
+  log: PartitionLog,
+  end: number,
+  budget: WorkBudget,
+): Promise<void> {
+  const { snapshots, truncations, context } = log;
+  if (log.closed) return;
+  let hasRemoved = false;
+  for (const offset of snapshots.offsets.filter((at) => at < end)) {
+    if (budget.isSpent()) await budget.nextSlice();
+    if (log.closed || log.truncations !== truncations) return;
+    const entries = readSnapshot(context, offset) ?? [];
+    if (entries.every(({ currentTxnFirstOffset }) => currentTxnFirstOffset < 0)) continue;
+    snapshots.remove(offset);
+    hasRemoved = true;
+  }
+  if (hasRemoved) await context.disk.syncDirectory(log.directory);
 }
 
 /**
