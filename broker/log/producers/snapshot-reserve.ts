@@ -9,7 +9,6 @@ export class SnapshotReserve {
   readonly #disk: Disk;
   readonly #directory: string;
   #wantedBytes = 0;
-  #heldBytes = 0;
 
   constructor({ disk, directory }: Pick<SegmentContext, 'disk' | 'directory'>) {
     this.#disk = disk;
@@ -24,13 +23,12 @@ export class SnapshotReserve {
   async take(): Promise<void> {
     const bytes = this.#wantedBytes;
     const path = `${this.#directory}/${fileName}`;
-    if (bytes === 0 || (this.#heldBytes >= bytes && this.#disk.exists(path))) return;
+    if (bytes === 0 || (this.#disk.exists(path) && this.#disk.stat(path).size >= bytes)) return;
     if (this.#disk.space(this.#directory).freeBytes < 4 * bytes) return;
     try {
       (await this.#disk.preallocate(`${path}.tmp`, bytes)).close();
       this.#disk.rename(`${path}.tmp`, path);
       await this.#disk.syncDirectory(this.#directory);
-      this.#heldBytes = bytes;
     } catch (error) {
       if (!isNoSpace(error)) throw error;
     }

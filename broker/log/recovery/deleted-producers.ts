@@ -120,9 +120,12 @@ export async function saveDeletedProducers(
   const first = hadNone ? end : Math.min(end, segments[0]?.baseOffset ?? end);
   const snapshot = newestSnapshot(context, names, { first, limit: trustedSnapshotsEnd(options) });
   const deleted = new DeletedProducers(snapshot?.offset ?? first, snapshot?.entries);
-  const readEnd = isPastPoint ? Math.min(logStartOffset, truncatedTo) : segments[kept]!.baseOffset;
-  await readSegments(options, segments, deleted, readEnd);
+  const readEnd = Math.min(logStartOffset, truncatedTo);
+  // The first remaining segment usually has its snapshot already, so a full disk needs no space for one.
+  await readSegments(options, segments, deleted, Math.min(readEnd, segments[kept]?.baseOffset ?? 0));
   // Also if nothing was read: after a kill, the snapshot may not be durable.
   const hasSaved = kept > 0 && (await deleted.save(options));
-  return { hasSaved, ...(isPastPoint && { deleted }) };
+  if (!isPastPoint) return { hasSaved };
+  await readSegments(options, segments, deleted, readEnd);
+  return { hasSaved, deleted };
 }

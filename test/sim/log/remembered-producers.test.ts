@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
+import { SimDisk } from '../world/sim-disk.ts';
 import { Follower } from './follower.ts';
 
 /** `producer.id.expiration.ms` of the fixture. */
@@ -166,4 +167,30 @@ test('a truncation does not bring back expired producers', async () => {
   await retain(follower);
   await follower.truncate(5);
   assert.deepEqual(idsOf(follower), [4]);
+});
+
+test('a start on a full disk without the reserve needs no new snapshot for checkpointed segments', async () => {
+  const follower = await checkpointed(4);
+  // With a free file of the write-ahead log, the start needs no checkpoint.
+  await follower.fillWriteAheadFile();
+  await follower.checkpoint();
+  await write(follower, 2);
+  await deleteBefore(follower, 5);
+  follower.disk.remove('/data/caudal-snapshot-reserve');
+  follower.damage = (disk) => void (disk.capacityBytes = disk.usedBytes);
+  await follower.kill();
+  assert.deepEqual(idsOf(follower), upTo(6));
+  follower.damage = (disk) => void (disk.capacityBytes = Infinity);
+  await follower.disk.syncDirectory('/data/t-0');
+  await follower.loseUnsynced();
+  assert.deepEqual(idsOf(follower), upTo(6));
+});
+
+test('a restart does not write the reserve again', async (context) => {
+  const follower = await checkpointed(3);
+  const { mock } = context.mock.method(SimDisk.prototype, 'preallocate');
+  await follower.kill();
+  await follower.checkpoint();
+  assert.ok(follower.disk.exists('/data/caudal-snapshot-reserve'));
+  assert.ok(mock.calls.every(({ arguments: [path] }) => !path.includes('reserve')));
 });

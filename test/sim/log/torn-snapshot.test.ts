@@ -27,7 +27,7 @@ async function assertOutlivesSegment(follower: Follower): Promise<void> {
   assert.equal(follower.stored.log.producers.get(7)?.batches.at(-1)?.lastOffset, 0);
 }
 
-test('a start writes a torn snapshot again', async () => {
+test('a torn snapshot is written again after a start', async () => {
   const follower = await withTornSnapshot();
   await follower.kill();
   await assertOutlivesSegment(follower);
