@@ -12,6 +12,7 @@ import type { Clock } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import type { WorkBudget } from '../../common/port/turn-budget.ts';
 import { keepsRecords, keptRanges, type RemovalReason } from '../core/removal/reasons.ts';
+import type { SpaceMargin } from './space-margin.ts';
 import { KeptStore } from './kept/kept-store.ts';
 import { DiskHealth, diskOffline, type DiskState, noSpaceForWal, stopping } from './disk-health.ts';
 import type { FilePool } from './segment/file-pool.ts';
@@ -106,6 +107,10 @@ export class LogStore {
 
   get state(): DiskState {
     return this.#health.state;
+  }
+
+  get margin(): SpaceMargin {
+    return this.#health.margin;
   }
 
   /** Why the state last changed. */

@@ -20,6 +20,8 @@ export class SpaceMargin {
   /** Appends may take so many bytes before the next measurement. */
   #allowedBytes = 0;
   #measuredAt = 0;
+  /** For the metric of disk errors, because a refused append makes no call that fails. */
+  onRefusal: () => void = () => undefined;
 
   constructor(context: MarginContext) {
     this.#context = context;
@@ -33,7 +35,9 @@ export class SpaceMargin {
     this.#measuredAt = now;
     // The write-ahead log and the indexes may need more than the records themselves.
     this.#allowedBytes = (this.usableBytes() - bytes) / 4;
-    return this.#allowedBytes >= 0;
+    if (this.#allowedBytes >= 0) return true;
+    this.onRefusal();
+    return false;
   }
 
   /** Makes the next append measure again. */

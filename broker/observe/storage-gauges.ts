@@ -26,6 +26,7 @@ export function observeStorage(storage: Storage, registry: MetricRegistry, disk:
   ];
   for (const [definition, value] of values) registry.observe(definition, () => [[[], value()]]);
   observeSpace(storage, registry, disk);
+  store.margin.onRefusal = () => registry.cell(storageMetrics.diskErrors, ['no-space']).add(1);
   registry.observe(storageMetrics.diskState, () =>
     diskStates.map((state) => [[store.context.directory, state], store.state === state ? 1 : 0]),
   );

@@ -36,6 +36,8 @@ export function backgroundPart(
     onMetadata: configureBypass,
     onListening: () => work.start(),
     observe: (registry) => observeCleaner({ storage, cleaner: work.cleaner }, registry),
+    // Retention and tiering finish only when their entries in the write-ahead log have an outcome.
+    stop: () => storage.store.wal.writes.stopWaiting(),
     finish: () => work.stop(),
   };
 }

@@ -5,7 +5,7 @@
 import { type DiskError, type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
 
 export class WalWrites {
-  readonly #mayWait: () => boolean;
+  #mayWait: () => boolean;
   #resume: (() => void) | undefined;
   /** True from the first failure of a write until it succeeds. */
   isOutOfSpace = false;
@@ -39,5 +39,11 @@ export class WalWrites {
   /** Lets a waiting write try again. */
   resume(): void {
     this.#resume?.();
+  }
+
+  /** A waiting write tries once more. From now on, a write that finds no space fails the log. */
+  stopWaiting(): void {
+    this.#mayWait = () => false;
+    this.resume();
   }
 }
