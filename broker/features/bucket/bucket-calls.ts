@@ -33,6 +33,14 @@ const backOffMsMin = 200;
 /** Google Cloud Storage and Cloudflare R2 allow one change of a key in a second, and throttle further ones. */
 const throttledPauseMsMin = 1_100;
 
+const objectsIn = ({ objects }: ObjectPage, prefix: string): ListedRemoteObject[] =>
+  objects.flatMap(({ key, bytes }) => {
+    const object = parseObjectKey(prefix, key);
+    return object === undefined
+      ? []
+      : [{ ...object, isWhole: bytes === object.dataBytes + object.trailerBytes }];
+  });
+
 export class BucketCalls {
   readonly requests: Record<Operation, number> = { put: 0, get: 0, list: 0, delete: 0 };
   /** The number of failed requests. A key is the operation and the error code, such as `put denied`. */
@@ -95,23 +103,26 @@ export class BucketCalls {
 
   /** Lists the objects of a partition that end after `offset`, page by page. Keys of another form are left out. */
   async *objects(prefix: string, offset: number, keysMax: number): AsyncGenerator<ListedRemoteObject[]> {
-    for await (const { objects } of this.pages({ prefix, startAfter: keyBefore(prefix, offset), keysMax }))
-      yield objects.flatMap(({ key, bytes }) => {
-        const object = parseObjectKey(prefix, key);
-        return object === undefined
-          ? []
-          : [{ ...object, isWhole: bytes === object.dataBytes + object.trailerBytes }];
-      });
+    for await (const page of this.pages({ prefix, startAfter: keyBefore(prefix, offset), keysMax }))
+      yield objectsIn(page, prefix);
   }
 
   /** Like `objects`, for a listing of any length. It yields small parts of the pages, and pauses by the budget. */
-  async *objectsInSteps(prefix: string, offset: number): AsyncGenerator<ListedRemoteObject[]> {
+  async *objectsInSteps(
+    prefix: string,
+    offset: number,
+    betweenPages?: () => Promise<void>,
+  ): AsyncGenerator<ListedRemoteObject[]> {
     const { budget } = this.#ports.timers;
-    for await (const page of this.objects(prefix, offset, listingLimits.pageKeys))
+    const query = { prefix, startAfter: keyBefore(prefix, offset), keysMax: listingLimits.pageKeys };
+    for await (const listed of this.pages(query)) {
+      const page = objectsIn(listed, prefix);
       for (let at = 0; at < page.length; at += objectsPerStep) {
         if (page.length > objectsPerStep && budget.isSpent()) await budget.nextSlice();
         yield page.slice(at, at + objectsPerStep);
       }
+      if (listed.next !== undefined) await betweenPages?.();
+    }
   }
 
   async #call<T>(operation: Operation, send: () => Promise<T>, mayFail = false): Promise<T> {

@@ -97,3 +97,23 @@ longScenario('an elected replica passes more than a page of damaged objects', as
   await fixture.untilLeads(3);
   assert.deepEqual([cluster.log(3).logStartOffset, cluster.log(3).logEndOffset], [0, count - 12]);
 });
+
+scenario('a listing with a short page forgets no object that is uploaded meanwhile', async (fixture) => {
+  const { cluster, bucket } = fixture;
+  const prefix = await createLongLog(fixture, 1_300);
+  bucket.objects.set(`${keyAt(fixture, prefix, 5)}.bak`, new Uint8Array(1));
+  bucket.latencyMs = 2_000;
+  const requests: string[] = [];
+  bucket.onRequest = (operation, key) => {
+    if (key.startsWith(prefix)) requests.push(operation);
+  };
+  const manager = managerOf(fixture);
+  const { summary } = manager;
+  manager.place.damages.version++;
+  await cluster.until(() => requests.includes('list'));
+  await fixture.write(1);
+  manager.hurry(1_301);
+  await cluster.until(() => manager.summary !== summary && manager.uploaded!.end === 1_301);
+  await fixture.sleep(5_000);
+  assert.deepEqual([requests.filter((one) => one === 'put').length, manager.gaps], [1, []]);
+});

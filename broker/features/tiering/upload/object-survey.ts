@@ -87,16 +87,23 @@ export class ObjectSurveyor {
     return leader.hasEnded || leader.stored.log.closed;
   }
 
-  /** Surveys all objects that end after `offset`. `afterPage` gets the end of the last one so far. */
+  /**
+   * Surveys all objects that end after `offset`. `afterPage` gets the end of the last one so far. Another
+   * request always follows it, so the survey includes an object that it uploads.
+   */
   async allAfter(offset: number, afterPage?: (end: number) => Promise<void>): Promise<ObjectSurvey> {
     let keys = 0;
-    for await (const objects of this.#calls.objectsInSteps(this.order.prefix, offset)) {
+    let end = offset;
+    const betweenPages = async (): Promise<void> => {
+      if (keys < listingLimits.pageKeys || this.#sorter.hasForeign) return;
+      keys = 0;
+      await afterPage?.(end);
+    };
+    for await (const objects of this.#calls.objectsInSteps(this.order.prefix, offset, betweenPages)) {
       await this.#sort(objects);
       if (this.#hasEnded) break;
       keys += objects.length;
-      if (keys < listingLimits.pageKeys) continue;
-      keys = 0;
-      if (!this.#sorter.hasForeign) await afterPage?.(objects.at(-1)!.endOffset);
+      end = objects.at(-1)!.endOffset;
     }
     return this.#sorter.finish(this.order.leader.stored.log);
   }
