@@ -67,7 +67,7 @@ export class LogWriter {
   #logAhead(stored: StoredPartition): WritePath {
     const { acksAfter, log, walClient } = stored;
     stored.cover.noteEpoch();
-    if (!this.#health.margin.admits(log.pendingBytes)) {
+    if (!this.#health.margin.admits(log)) {
       this.#refused.add(stored);
       return 'none';
     }

@@ -1,8 +1,11 @@
-// Keeps appends out of the last bytes of a disk (`DiskSpace.marginBytes`). A start, a checkpoint and the
+// Keeps records out of the last bytes of a disk (`DiskSpace.marginBytes`). A start, a checkpoint and the
 // metadata log need them. On btrfs, so does each entry of the write-ahead log, also that of a deletion.
+//
+// Markers may use the margin: a mirrored topic can be deleted only after its reset marker.
 
 import type { Clock } from '../../common/port/clock.ts';
 import { type Disk, DiskError } from '../../common/port/disk.ts';
+import { batchBytes, isControlBatch } from '../../common/protocol/record-batch.ts';
 
 export interface MarginContext {
   readonly disk: Disk;
@@ -10,10 +13,20 @@ export interface MarginContext {
   readonly clock: Clock;
 }
 
+interface PendingBatches {
+  readonly pendingBytes: number;
+  pendingRuns(): readonly Uint8Array[];
+}
+
 /** Compaction and other programs take space too, so a measurement gets old. */
 const measurementMs = 1_000;
 /** The smallest append may take a block. */
 const blockBytes = 4096;
+
+function hasOnlyMarkers(run: Uint8Array): boolean {
+  for (let at = 0; at < run.length; at += batchBytes(run, at)) if (!isControlBatch(run, at)) return false;
+  return true;
+}
 
 export class SpaceMargin {
   readonly #context: MarginContext;
@@ -27,15 +40,16 @@ export class SpaceMargin {
     this.#context = context;
   }
 
-  /** Returns false if an append of `bytes` would reach into the margin. */
-  admits(bytes: number): boolean {
+  /** Returns false if the pending records of `log` would reach into the margin. */
+  admits(log: PendingBatches): boolean {
+    const bytes = log.pendingBytes;
     const now = this.#context.clock.monotonic();
     this.#allowedBytes -= bytes + blockBytes;
     if (this.#allowedBytes > 0 && now - this.#measuredAt < measurementMs) return true;
     this.#measuredAt = now;
     // The write-ahead log and the indexes may need more than the records themselves.
     this.#allowedBytes = (this.usableBytes() - bytes) / 4;
-    if (this.#allowedBytes >= 0) return true;
+    if (this.#allowedBytes >= 0 || log.pendingRuns().every(hasOnlyMarkers)) return true;
     this.onRefusal();
     return false;
   }

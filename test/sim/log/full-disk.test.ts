@@ -6,11 +6,13 @@ import { test } from 'node:test';
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { Prng } from '../../../common/base/prng.ts';
+import { resetMarker } from '../../../broker/core/partition/reset-marker.ts';
 import { cleanShutdownName, closeLogStore } from '../../../broker/log/recovery/store-open.ts';
 import type { StoredPartition } from '../../../broker/log/stored-partition.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { setBatchCrc } from '../../../common/protocol/record-batch.ts';
 import { encodeBatch } from '../../../common/protocol/record.ts';
+import { encodeMarker } from '../../../common/protocol/transaction-marker.ts';
 import {
   boot,
   type Life,
@@ -234,4 +236,21 @@ test('an overwrite without space is acknowledged only after its repeat, and then
     const next = await boot(disk.survivor(fixture.prng), fixture.topics, fixture.prng);
     assert.equal(next.opened.store.get('a', 0)!.log.logEndOffset, 2, `seed ${seed}`);
   }
+});
+
+test('the margin takes the marker that ends a mirror, but no record behind it', async () => {
+  const fixture = await start(new Prng(1), ['a']);
+  const { disk, opened } = fixture.life;
+  const stored = fixture.stored[0]!;
+  const epoch = 0 as LeaderEpoch;
+  const appendMarker = (): void =>
+    void opened.store.append(stored, encodeMarker(resetMarker(0, epoch), 1, crc32c), undefined, epoch);
+  disk.space = () => ({ totalBytes: 1 << 30, freeBytes: 1 << 20, marginBytes: 2 << 20 });
+  appendMarker();
+  await write(fixture);
+  assert.deepEqual([opened.store.state, stored.log.logEndOffset], ['full', 0]);
+  appendMarker();
+  opened.store.endOfTurn();
+  await settle(12);
+  assert.deepEqual([opened.store.state, stored.durableOffset], ['full', 1]);
 });
