@@ -25,8 +25,8 @@ export const abortedChecksums = (segments: readonly Segment[]): NonNullable<Reco
     .map(({ baseOffset, transactions }) => [baseOffset, transactions.checksum] as const);
 
 /**
- * Removes the lists of aborted transactions whose segment never reached the disk: a later segment could have the same name. Returns
- * true if there were any.
+ * Removes the lists of aborted transactions whose segment never reached the disk: a later segment could have the same name. Also
+ * removes the time proofs of segments that an earlier release has deleted. Returns true if there were any.
  */
 export function removeOrphans(
   { disk, directory }: SegmentContext,
@@ -35,7 +35,7 @@ export function removeOrphans(
 ): boolean {
   const present = new Set(bases);
   const orphans = names.filter((name) => {
-    const base = segmentBaseOffset(name, '.txnindex');
+    const base = segmentBaseOffset(name, '.txnindex') ?? segmentBaseOffset(name, '.timeproof');
     return base !== undefined && !present.has(base);
   });
   for (const name of orphans) disk.remove(`${directory}/${name}`);

@@ -9,6 +9,7 @@ import { type PlacedHeader, visitHeaders } from './batch-headers.ts';
 import { scanBatches } from './batch-scan.ts';
 import type { IndexEntry, IndexFile } from './index-file.ts';
 import { DamagedIndexError, type IndexedSegment, requireVersion } from './indexed-segment.ts';
+import { provenPosition } from './time-proof.ts';
 
 export interface CheckedIndexes {
   readonly segment: IndexedSegment;
@@ -83,10 +84,10 @@ export async function checkTime(indexes: CheckedIndexes, { offset, value }: Inde
 }
 
 /**
- * Checks the last entries: no batch up to the last offset entry may be newer than the last time entry. The
- * batches between the two are read only if they have at most `scanBytesMax`.
+ * Checks the last entries: no batch up to the last offset entry may be newer than the last time entry. Returns
+ * the position from which that needed a scan.
  */
-export async function checkEnds(indexes: CheckedIndexes, scanBytesMax: number): Promise<void> {
+export async function checkEnds(indexes: CheckedIndexes): Promise<number> {
   const { segment, offsets, times } = indexes;
   const end = offsets.last;
   const time = times.last;
@@ -94,13 +95,15 @@ export async function checkEnds(indexes: CheckedIndexes, scanBytesMax: number): 
   const last = end && (await batchOfEntry(segment, end));
   if (end !== undefined && (last?.maxTimestamp ?? Infinity) > newest)
     return reportMismatch(indexes, end.offset);
-  if (last?.maxTimestamp === newest && last.lastOffset === time?.offset) return;
-  const from = time === undefined ? 0 : await checkTime(indexes, time);
-  if (end === undefined || from >= end.value || end.value - from > scanBytesMax) return;
+  if (last?.maxTimestamp === newest && last.lastOffset === time?.offset) return last.position;
+  const timed = time === undefined ? 0 : await checkTime(indexes, time);
+  if (end === undefined || timed >= end.value) return timed;
+  const from = Math.max(timed, await provenPosition(segment, newest));
   const next = await firstHeader(
     segment,
     from,
     (one) => one.position >= end.value || one.maxTimestamp > newest,
   );
   if (next !== undefined && next.position < end.value) return reportMismatch(indexes, next.lastOffset);
+  return from;
 }

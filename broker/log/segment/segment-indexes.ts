@@ -15,6 +15,7 @@ import { hasEnded, type IndexEntry, IndexFile, type IndexSearch } from './index-
 import { offsetFormat, timeFormat } from './index-formats.ts';
 import type { IndexLimits } from './index-pages.ts';
 import { DamagedIndexError, IndexChanged, type IndexedSegment, requireVersion } from './indexed-segment.ts';
+import { writeTimeProof } from './time-proof.ts';
 
 /**
  * The durable entries of an active segment: the count and the last value of each index. The values show if
@@ -31,6 +32,8 @@ const fullDiskIntervalBytes = 1 << 20;
 const scanPortionFactor = 64;
 /** Each appended byte allows a scan of this many bytes in the background. */
 const scanBytesPerAppended = 4;
+/** A proof of the newest timestamp must save a scan of this many times `shortScanBytes`. */
+const shortScansPerProof = 4;
 const repairsMax = 2;
 
 export class SegmentIndexes {
@@ -45,6 +48,8 @@ export class SegmentIndexes {
   #end: number;
   #newestTimestamp = -1;
   #newestOffset = -1;
+  /** After a start, the check of the newest timestamp would scan from this position. */
+  #unprovenFrom = 0;
   /** About this many bytes must be scanned. Undefined if no batch is known to be missing. */
   #missingBytes: number | undefined;
   #isDiskFull = false;
@@ -115,6 +120,7 @@ export class SegmentIndexes {
     if (batch.maxTimestamp > this.#newestTimestamp) {
       this.#newestTimestamp = batch.maxTimestamp;
       this.#newestOffset = batch.lastOffset;
+      this.#unprovenFrom = position;
     }
     const { last } = this.offsets;
     const gapBytes = position - (last?.value ?? 0);
@@ -163,7 +169,18 @@ export class SegmentIndexes {
     this.#isDiskFull = !isWritten && offsets.unwrittenCount >= this.#limits.unwrittenEntriesMax;
     await offsets.sync();
     requireVersion(segment, indexVersion);
+    if (this.#needsProof) await this.#prove();
     return isWritten;
+  }
+
+  get #needsProof(): boolean {
+    const bytes = (this.offsets.last?.value ?? 0) - this.#unprovenFrom;
+    return this.#end >= 0 && bytes > shortScansPerProof * this.#limits.shortScanBytes;
+  }
+
+  #prove(): Promise<void> {
+    this.#unprovenFrom = this.offsets.last!.value;
+    return writeTimeProof(this.segment, this.#unprovenFrom, this.#newestTimestamp);
   }
 
   /** Makes the files of a sealed segment durable. It never scans the log. Rejects with DiskError. */
@@ -230,6 +247,7 @@ export class SegmentIndexes {
     this.#cutOffset = undefined;
     this.#end = source === 'open' ? 0 : -1;
     this.#newestTimestamp = -1;
+    this.#unprovenFrom = 0;
     this.#missingBytes = source === 'open' ? undefined : this.segment.size;
     this.#isDiskFull = false;
   }
@@ -301,11 +319,13 @@ export class SegmentIndexes {
     if (this.#isClosed) throw new DiskError('io', segment.logPath, 'the log is closed');
     const isFromFiles = this.#missingBytes === undefined;
     if (this.#end < 0) {
-      await checkEnds(this, isFromFiles ? this.#limits.shortScanBytes : 0).catch(ignoreDamage);
+      const unprovenFrom = await checkEnds(this).catch(ignoreDamage);
       requireVersion(segment, indexVersion);
       this.#end = Math.min(offsets.last?.value ?? 0, segment.size);
       this.#newestTimestamp = times.last?.value ?? -1;
       this.#newestOffset = times.last?.offset ?? -1;
+      this.#unprovenFrom = unprovenFrom ?? this.#end;
+      if (this.#needsProof) await this.#prove();
     }
     try {
       while (!this.isComplete) await this.#scanPortion(indexVersion);

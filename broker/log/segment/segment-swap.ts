@@ -60,7 +60,7 @@ async function giveUp(log: PartitionLog, output: Segment): Promise<undefined> {
 }
 
 /** Names of files that an interrupted swap or deletion leaves behind. */
-const leftOver = /^\d{20}\.(log|index|timeindex|txnindex)\.(cleaned|swap|deleted)$/;
+const leftOver = /^\d{20}\.(log|index|timeindex|txnindex|timeproof)\.(cleaned|swap|deleted)$/;
 
 export const isLeftOver = (name: string): boolean => leftOver.test(name);
 

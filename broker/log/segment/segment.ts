@@ -25,7 +25,7 @@ export function segmentBaseOffset(fileName: string, suffix: string): number | un
  */
 export type SegmentStage = '.cleaned' | '.swap' | '';
 
-const segmentSuffixes = ['.log', '.index', '.timeindex', '.txnindex'] as const;
+const segmentSuffixes = ['.log', '.index', '.timeindex', '.txnindex', '.timeproof'] as const;
 
 export interface AppendedBatch extends IndexedBatch {
   /** The transaction that this marker aborts. */
