@@ -13,7 +13,7 @@ const decoder = new TextDecoder();
  */
 export function replaceFile(disk: Disk, path: string, content: string | Uint8Array): Promise<void> {
   const bytes = typeof content === 'string' ? encoder.encode(content) : content;
-  return replaceFileBy(disk, path, (file) => void file.writeSync([bytes], 0));
+  return replaceFileBy(disk, path, (file) => file.writeSync([bytes], 0));
 }
 
 /** Like `replaceFile`. `fill` writes the content into an empty file. */
