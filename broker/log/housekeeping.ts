@@ -146,9 +146,10 @@ export class Housekeeping {
     return count;
   }
 
-  /** A running pass of retention skips its remaining logs, so that a shutdown need not wait for them. */
+  /** Ends a pass of retention and the rebuilds of aborts early, so that a shutdown need not wait for them. */
   stop(): void {
     this.#isStopped = true;
+    for (const { log } of this.#store.partitions()) log.abortedRepair.stop();
   }
 
   /** Seals the active segment if it is due, and describes the log. Undefined if the log is closed or the disk fails. */

@@ -33,6 +33,7 @@ import { type PendingBatch, runsOf } from './pending-batch.ts';
 import { Segment, type SegmentContext } from './segment/segment.ts';
 import { mustRoll, relativeOffsetMax } from './roll-rule.ts';
 import { LogSnapshots } from './producers/log-snapshots.ts';
+import { AbortedRepair } from './recovery/aborted-repair.ts';
 import { type TailCache, TailRanges, type TailSlice } from './read/tail-cache.ts';
 import type { RemoteLog } from './read/read-result.ts';
 
@@ -109,8 +110,7 @@ export class PartitionLog {
   readonly quarantined: Set<string> = new Set();
   /** True if other replicas may have the right bytes at such a position. */
   isDamaged = false;
-  /** The running rebuild of damaged lists of aborted transactions. */
-  abortedRepair: Promise<void> | undefined;
+  readonly abortedRepair: AbortedRepair = new AbortedRepair(this);
   #pending: PendingBatch[] = [];
   #pendingBytes = 0;
 

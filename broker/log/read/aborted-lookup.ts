@@ -1,15 +1,15 @@
 // Finds the aborted transactions of a range of offsets. Their markers may be in later segments. The result is a
-// promise only if a page is not in memory. It rejects with DiskError, and with CorruptLogError if both a list
-// and its log are damaged.
+// promise only if a page is not in memory. It rejects with DiskError, and with CorruptLogError if a damaged
+// list cannot be rebuilt.
 
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { repairAborted } from '../recovery/aborted-transactions.ts';
-import type { AbortedSearch, TransactionIndex } from '../segment/transaction-index.ts';
+import type { Segment } from '../segment/segment.ts';
+import type { AbortedSearch } from '../segment/transaction-index.ts';
 import { overlapping, type ReadResult } from './read-result.ts';
 
-/** Continues `search` in memory. Returns the list that must be read, or undefined at the end. */
-function advance(log: PartitionLog, search: AbortedSearch): TransactionIndex | undefined {
+/** Continues `search` in memory. Returns the segment whose list must be read, or undefined at the end. */
+function advance(log: PartitionLog, search: AbortedSearch): Segment | undefined {
   const { segments, context } = log;
   const places = (context.segmentsWithAborts ??= segments.flatMap(({ transactions }, at) =>
     transactions.isEmpty ? [] : [at],
@@ -21,17 +21,17 @@ function advance(log: PartitionLog, search: AbortedSearch): TransactionIndex | u
     else high = middle;
   }
   for (let at = low; at < places.length && !search.hasEnded; at++) {
-    const { transactions } = segments[places[at]!]!;
-    if (!transactions.collect(search)) return transactions;
+    const segment = segments[places[at]!]!;
+    if (!segment.transactions.collect(search)) return segment;
   }
   return undefined;
 }
 
 async function searchFiles(log: PartitionLog, from: number, search: AbortedSearch): Promise<AbortedTxn[]> {
   const { truncations } = log;
-  for (let list = advance(log, search); list !== undefined && !log.closed; list = advance(log, search)) {
-    if (!list.isDamaged) await list.readFor(search);
-    else await (log.abortedRepair ??= repairAborted(log).finally(() => (log.abortedRepair = undefined)));
+  for (let next = advance(log, search); next !== undefined && !log.closed; next = advance(log, search)) {
+    if (next.transactions.isDamaged) await log.abortedRepair.attempt(next);
+    else await next.transactions.readFor(search);
     if (log.truncations !== truncations) return abortedBetween(log, from, search.to);
   }
   return search.found;

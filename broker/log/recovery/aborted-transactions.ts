@@ -2,14 +2,14 @@
 // looks like a segment without aborts, so the last checkpoint has a checksum of each list. A start reads only
 // the lists that may still change. The others are verified at their first use.
 //
-// The scan begins at the start of the log, because a transaction may begin in an earlier segment than its marker.
+// A scan begins at a producer snapshot, because a transaction may begin in an earlier segment than its marker.
 
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
 import { ProducerState } from '../../core/partition/producer-state.ts';
 import { type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import { batchBaseOffset, batchLastOffset } from '../../../common/protocol/record-batch.ts';
-import type { PartitionLog } from '../partition-log.ts';
+import { readSnapshot } from '../files/snapshot-files.ts';
 import { damagedChecksum } from '../segment/transaction-index.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
@@ -71,41 +71,60 @@ export async function loadAborted(segments: readonly Segment[], options: LoadOpt
   const { names, reads, point, end } = options;
   const present = new Set(names);
   expectChecksums(segments, options);
-  let isRight = true;
-  for (const { transactions, baseOffset, nextOffset, sealed } of segments) {
+  const damaged: number[] = [];
+  for (const [index, { transactions, baseOffset, nextOffset, sealed }] of segments.entries()) {
     const isFinal = sealed && nextOffset < end;
     if (transactions.isEmpty ? !present.has(`${segmentName(baseOffset)}.txnindex`) : isFinal) continue;
     await transactions.load(point?.offset ?? end);
-    if (transactions.isDamaged) isRight = false;
+    if (transactions.isDamaged) damaged.push(index);
   }
   const read = reads.read.bind(reads);
-  if (!isRight) await rebuild(segments, { read, end, point: point?.offset === end ? point : undefined });
+  if (damaged.length > 0)
+    await rebuildAborted(segments, damaged[0]!, {
+      read,
+      end,
+      point: point?.offset === end ? point : undefined,
+    });
   for (const segment of segments)
     if (!segment.sealed || segment.nextOffset >= end) segment.transactions.truncate(end);
-  return !isRight;
+  return damaged.length > 0;
+}
+
+export interface Rebuild extends Pick<LoadOptions, 'point' | 'end'> {
+  readonly read: (file: DiskFile, into: Uint8Array, position: number) => number | Promise<number>;
+  readonly onRebuilt?: () => void;
+}
+
+/** Finds the last segment up to number `first` that begins with a snapshot. Without one, it is the first of all. */
+function scanStart(
+  segments: readonly Segment[],
+  first: number,
+  end: number,
+): { readonly start: number; readonly producers: ProducerState } {
+  const producers = new ProducerState();
+  for (let start = first; start >= 0; start--) {
+    const { context, baseOffset, removed } = segments[start]!;
+    // A snapshot after `end` may describe lost batches.
+    const entries = removed || baseOffset > end ? undefined : readSnapshot(context, baseOffset);
+    if (entries === undefined) continue;
+    producers.restore(entries);
+    return { start, producers };
+  }
+  return { start: 0, producers };
 }
 
 /**
- * Rebuilds all damaged lists of an open log in one scan. It ends early if the log loses batches meanwhile.
+ * Rebuilds the damaged lists from segment number `first` on. It ends early if the log loses batches meanwhile.
  * Rejects with DiskError and CorruptLogError.
  */
-export async function repairAborted(log: PartitionLog): Promise<void> {
-  for (const { transactions } of log.segments.slice()) await transactions.verify();
-  const read: Rebuild['read'] = (file, into, position) => file.read(into, position);
-  await rebuild(log.segments.slice(), { read, end: Infinity, point: undefined });
-  // The next checkpoint of the log then takes the checksums of its old segments again.
-  log.segmentChanges++;
-  log.namesDirty = true;
-}
-
-interface Rebuild extends Pick<LoadOptions, 'point' | 'end'> {
-  readonly read: (file: DiskFile, into: Uint8Array, position: number) => number | Promise<number>;
-}
-
-async function rebuild(segments: readonly Segment[], options: Rebuild): Promise<void> {
-  const producers = new ProducerState();
+export async function rebuildAborted(
+  segments: readonly Segment[],
+  first: number,
+  options: Rebuild,
+): Promise<void> {
+  const { start, producers } = scanStart(segments, first, options.end);
   const count = segments.findLastIndex(({ transactions }) => transactions.isDamaged) + 1;
-  for (const segment of segments.slice(0, count)) {
+  for (const segment of segments.slice(start, count)) {
     const { truncations, transactions } = segment;
     const scan: ListScan = { producers, found: [], position: 0, nextOffset: segment.baseOffset };
     const hasChanged = (): boolean => segment.removed || segment.truncations !== truncations;
@@ -124,6 +143,7 @@ async function rebuild(segments: readonly Segment[], options: Rebuild): Promise<
       // The entries stay in memory.
       if (!isNoSpace(error)) throw error;
     });
+    options.onRebuilt?.();
   }
 }
 

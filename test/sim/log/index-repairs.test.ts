@@ -1,4 +1,4 @@
-// A rebuild reads a whole segment, or for aborted transactions a whole log. So it must not run for intact files,
+// A rebuild reads a whole segment, or for aborted transactions maybe several. So it must not run for intact files,
 // or twice for the same damage. If it fails, the other logs of the disk stay online.
 
 import assert from 'node:assert/strict';
@@ -79,11 +79,47 @@ test('a checkpoint stores the checksum of a rebuilt list, also if its log is idl
 test('kept transactions are undecided if both their list and their log are damaged', async () => {
   const follower = await withLostList();
   const { store } = follower.life.opened;
-  const { logPath, size } = follower.stored.log.segments[2]!;
-  follower.disk.open(logPath, 'write').writeSync([Uint8Array.of(99)], size - 1);
+  damageSegment(follower, 2);
   await store.truncator.restartAt(follower.stored, 0 as Offset, 'unclean-election');
   assert.notEqual(store.state, 'offline');
   const { id } = store.kept.list()[0]!;
   assert.equal((await store.kept.read(id, 0, 1))?.batches[0]?.outcome, 'committed');
   assert.equal((await store.kept.read(id, 1, 1))?.batches[0]?.outcome, 'undecided');
+});
+
+function damageSegment({ disk, stored }: Follower, index: number): void {
+  const { logPath, size } = stored.log.segments[index]!;
+  disk.open(logPath, 'write').writeSync([Uint8Array.of(99)], size - 1);
+}
+
+for (const hasSnapshot of [true, false])
+  test(`a rebuild of aborts begins at ${hasSnapshot ? 'its own' : 'an earlier'} snapshot`, async () => {
+    const follower = await withLostList();
+    const { log } = follower.stored;
+    if (!hasSnapshot) log.snapshots.remove(2);
+    damageSegment(follower, hasSnapshot ? 1 : 0);
+    assert.deepEqual(await abortedBetween(log, 1, 2), [
+      { producerId: 1, firstOffset: 1, lastOffset: 2, lastStableOffset: 3 },
+    ]);
+  });
+
+test('a rebuild of aborts that has met a damaged batch is not repeated', async ({ mock }) => {
+  const follower = await withLostList();
+  const lookUp = async (): Promise<unknown> => abortedBetween(follower.stored.log, 0, 4);
+  damageSegment(follower, 2);
+  await assert.rejects(lookUp, { name: 'CorruptLogError' });
+  const wait = mock.method(follower.disk, 'wait');
+  await assert.rejects(lookUp, { name: 'CorruptLogError' });
+  assert.equal(wait.mock.callCount(), 0);
+});
+
+test('a stop ends a rebuild of aborts, and the next run repeats it', async () => {
+  const follower = await withLostList();
+  follower.hold((kind) => {
+    if (kind === 'read') follower.life.housekeeping.stop();
+    return false;
+  });
+  await assert.rejects(async () => abortedBetween(follower.stored.log, 0, 4), /the broker stops/);
+  await restart(follower);
+  assert.equal((await abortedBetween(follower.stored.log, 0, 4)).length, 1);
 });
