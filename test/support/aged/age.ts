@@ -33,7 +33,7 @@ export async function withPatientClient<T>(
   try {
     return await work(new ClusterClient(cluster));
   } finally {
-    await cluster.close();
+    cluster.close();
   }
 }
 
