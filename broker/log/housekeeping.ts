@@ -43,10 +43,10 @@ const stalledDueMs = 5000;
 /** Time between two tests if a full disk has space again. */
 const spaceTestMs = 10_000;
 /**
- * Segments of an earlier run whose times one pass of retention reads although it does not need them. Forecasts
- * use these times. With all of them, the first pass of a large broker would delete nothing for minutes.
+ * Retention waits for the times of this many segments of an earlier run although only forecasts need them. The
+ * others are read in the background. Otherwise the first pass of a large broker would delete nothing for minutes.
  */
-const spareReadsOfPass = 1024;
+const spareReadsMax = 1024;
 
 export class Housekeeping {
   readonly #store: LogStore;
@@ -55,7 +55,8 @@ export class Housekeeping {
   #checkpointedBytes = 0;
   #checkpointedAt = 0;
   #testedAt = 0;
-  #spareReads = spareReadsOfPass;
+  #spareReads = spareReadsMax;
+  #isLearning = false;
   #isStopped = false;
   /** Logs whose expired segments wait for a checkpoint, with the offset up to which they may be deleted. */
   readonly #retentionDue = new Map<StoredPartition, Permit>();
@@ -141,7 +142,6 @@ export class Housekeeping {
       if (!(error instanceof DiskError)) throw error;
       this.#store.onWriteFailure(error);
     }
-    this.#spareReads = spareReadsOfPass;
     await this.#store.runDeletions();
     return count;
   }
@@ -169,7 +169,7 @@ export class Housekeeping {
     if (budget.isSpent()) await budget.nextSlice();
     if (this.#isStopped) return false;
     if (!log.closed) await this.#learnTimes(log, clock.wall());
-    if (log.closed) return false;
+    if (log.closed || this.#isStopped) return false;
     if (this.#rollsByAge(log, clock.wall(), limit) || rollsBySize(log)) {
       this.#store.endOfTurn();
       log.roll();
@@ -242,21 +242,46 @@ export class Housekeeping {
     const segments = isOld ? log.segments.slice() : log.segments.slice(0, -1);
     let dueCount: number | undefined;
     for (const [index, segment] of segments.entries()) {
-      if (segment.knownMaxTimestamp !== undefined || log.closed) continue;
+      if (segment.knownMaxTimestamp !== undefined || log.closed || this.#isStopped) continue;
       // The announcement of an expiry by size has the time too.
       dueCount ??= expiredSegments({ ...factsOf(log, log.logEndOffset), highWatermark: Infinity }, now);
       const isNeeded = index < dueCount || mayExpireAfter(log, segments[index - 1], now);
-      if (!isNeeded && this.#spareReads-- <= 0) return;
-      try {
-        await segment.indexes.complete();
-        // Thousands of old segments must not push the active ones out of the pool.
-        if (segment.sealed && !segment.removed) log.context.files.drop(segment.logPath);
-      } catch (error) {
-        // Its timestamps stay unknown, so it is kept, and the disk stays online.
-        if (!(error instanceof CorruptLogError)) throw error;
-        if (log.quarantine(error))
-          this.#store.context.logger.error('log is damaged', { log: log.name, reason: error.message });
-      }
+      if (!isNeeded && this.#spareReads-- <= 0) return void this.#learnAllTimes();
+      await this.#learnTime(log, segment);
+    }
+  }
+
+  /** Reads one sealed segment at a time. Nothing waits for it: closed indexes end their scan. */
+  async #learnAllTimes(): Promise<void> {
+    if (this.#isLearning) return;
+    this.#isLearning = true;
+    const { budget } = this.#store.context;
+    try {
+      for (const { log } of this.#store.partitions())
+        for (const segment of log.segments.slice(0, -1)) {
+          if (segment.knownMaxTimestamp !== undefined) continue;
+          if (budget.isSpent()) await budget.nextSlice();
+          if (this.#isStopped) return;
+          if (!log.closed) await this.#learnTime(log, segment);
+        }
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      if (!this.#isStopped) this.#store.onWriteFailure(error);
+    } finally {
+      this.#isLearning = false;
+    }
+  }
+
+  async #learnTime(log: PartitionLog, segment: Segment): Promise<void> {
+    try {
+      await segment.indexes.complete();
+      // Thousands of old segments must not push the active ones out of the pool.
+      if (segment.sealed && !segment.removed) log.context.files.drop(segment.logPath);
+    } catch (error) {
+      // Its timestamps stay unknown, so it is kept, and the disk stays online.
+      if (!(error instanceof CorruptLogError)) throw error;
+      if (log.quarantine(error))
+        this.#store.context.logger.error('log is damaged', { log: log.name, reason: error.message });
     }
   }
 

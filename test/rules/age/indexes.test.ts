@@ -211,16 +211,19 @@ test('a pass of retention asks the budget for long work before each log', async 
   assert.ok(pauses >= 2, `${pauses} pauses`);
 });
 
-test('a pass of retention reads the times of a limited number of unexpired segments, and none after a stop', async () => {
-  const counted = await CountedLog.filled(2100, 1, () => timedBatch([2 ** 50]));
-  await counted.restart();
-  const { housekeeping } = counted.follower.life;
-  const knownAfterPass = async (): Promise<number> => {
+test('the times of unexpired segments are read beside retention, until all are known or the broker stops', async () => {
+  const counted = await CountedLog.filled(1200, 1, () => timedBatch([2 ** 50]));
+  const known = (): number =>
+    counted.log.segments.filter((one) => one.knownMaxTimestamp !== undefined).length;
+  for (const stops of [false, true]) {
+    await counted.restart();
+    const { housekeeping } = counted.follower.life;
     await housekeeping.retain(() => 0 as Offset);
-    return counted.log.segments.filter((one) => one.knownMaxTimestamp !== undefined).length;
-  };
-  assert.equal(await knownAfterPass(), 1025);
-  assert.equal(await knownAfterPass(), 2049);
-  housekeeping.stop();
-  assert.equal(await knownAfterPass(), 2049);
+    const afterPass = known();
+    assert.ok(afterPass < 1100, `the pass has waited for ${afterPass} segments`);
+    if (stops) housekeeping.stop();
+    await settle(10_000);
+    if (stops) assert.ok(known() <= afterPass + 1);
+    else assert.equal(known(), 1199);
+  }
 });
