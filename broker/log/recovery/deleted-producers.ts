@@ -3,13 +3,13 @@
 //
 // The write-ahead log lacks runs, copied batches and those that it has released. So their state gets a snapshot before their files go.
 
-import { batchBaseOffset, batchLastOffset } from '../../../common/protocol/record-batch.ts';
+import { batchBaseOffset, batchCrc, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
 import { type ProducerEntry, ProducerState } from '../../core/partition/producer-state.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import { newestSnapshot } from '../files/snapshot-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { scanBatches } from '../segment/batch-scan.ts';
+import { scanBatches, type ScannedBatch } from '../segment/batch-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { continueProducers } from '../truncation.ts';
 import { durableEnd, type OpenPartitionOptions, trustedSnapshotsEnd } from './partition-options.ts';
@@ -71,6 +71,17 @@ export class DeletedProducers {
   }
 }
 
+/** True if the write-ahead log continues at `offset` with another batch. The replay then applies that one. */
+async function isReplaced(
+  options: OpenPartitionOptions,
+  offset: number,
+  { bytes, start }: ScannedBatch,
+): Promise<boolean> {
+  if (batchBaseOffset(bytes, start) < offset) return false;
+  const logged = (await options.deletedAppends?.())?.from(offset);
+  return logged?.baseOffset === offset && logged.crc !== batchCrc(bytes, start);
+}
+
 /** Applies the batches that end at or below `end`. Damage only leaves a gap. */
 async function readSegments(
   options: OpenPartitionOptions,
@@ -92,8 +103,10 @@ async function readSegments(
     const lease = context.files.lease(logPath);
     try {
       const batches = scanBatches({ file: lease.file, from, to: size, crc32c: context.crc32c, minOffset });
-      for await (const { bytes, start } of batches) {
+      for await (const batch of batches) {
+        const { bytes, start } = batch;
         if (batchLastOffset(bytes, start) >= end) return;
+        if (deleted.nextOffset >= synced && (await isReplaced(options, deleted.nextOffset, batch))) return;
         deleted.apply(bytes, start, baseOffset);
       }
     } finally {

@@ -5,6 +5,7 @@ import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import type { ScanOptions } from '../segment/batch-scan.ts';
 import type { Segment, SegmentContext } from '../segment/segment.ts';
 import type { RecoveryReads } from './recovery-reads.ts';
+import type { ScannedTail } from './scanned-tail.ts';
 
 export interface OpenPartitionOptions {
   /** See `KeptStore.detach`. */
@@ -27,6 +28,8 @@ export interface OpenPartitionOptions {
   readonly syncedOffset?: number | undefined;
   /** The write-ahead log has all records that follow a truncation after the last checkpoint. */
   readonly isLogged: boolean;
+  /** See `deleted-appends.ts`. The first call of a start reads the write-ahead log. */
+  readonly deletedAppends?: () => Promise<ScannedTail | undefined>;
   /** The durable log start offset; 0 when none was stored. */
   readonly logStartOffset: number;
 }

@@ -38,6 +38,7 @@ import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
 import { misplacedFolders, topicIdIn, withPresentNames } from './renamed-topics.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { DamagedLogError } from '../corrupt-log.ts';
+import { readDeletedAppends } from './deleted-appends.ts';
 import { type RecoveredLogs, startWriteAhead, syncsInFlight } from './durable-recovery.ts';
 
 /** The quorum keeps the log of this topic, not the store. */
@@ -89,6 +90,7 @@ interface Opening extends RecoveredLogs {
   readonly startOffsets: ReadonlyMap<string, Offset>;
   /** The keys are those of `walKey`. */
   readonly truncations: ReadonlyMap<string, LoggedTruncations>;
+  deletedAppends?: Promise<ReadonlyMap<string, ScannedTail>>;
   readonly reads: RecoveryReads;
   readonly scanned: Map<StoredPartition, ScannedTail>;
   /** The last checkpoint of each log. A log that ends earlier has lost records. */
@@ -116,8 +118,9 @@ function optionsFor(
   const { disk, files, crc32c, directory, budget } = opening.options.context;
   const named = opening.points.get(name);
   const point = named?.topicId === identity.topicId ? named : undefined;
-  const { foreign } = opening.options;
-  const truncations = opening.truncations.get(walKey(identity.topicId, identity.partition));
+  const { foreign, wal } = opening.options;
+  const key = walKey(identity.topicId, identity.partition);
+  const truncations = opening.truncations.get(key);
   const truncatedTo = truncations?.lowestAfter(point?.walGroup) ?? Infinity;
   const startOffset = (foreign ? opening.startOffsets.get(name) : point?.logStartOffset) ?? 0;
   return {
@@ -131,6 +134,10 @@ function optionsFor(
     truncatedTo,
     syncedOffset: truncations?.syncedOffset,
     isLogged: flushMode === 'durable',
+    deletedAppends: async () => {
+      opening.deletedAppends ??= readDeletedAppends(wal, opening.truncations, budget);
+      return (await opening.deletedAppends).get(key);
+    },
     recoveryOffset: foreign ? opening.recoveryOffsets.get(name) : undefined,
     logStartOffset: Math.max(Math.min(startOffset, truncatedTo), truncations?.startOffset ?? 0),
   };

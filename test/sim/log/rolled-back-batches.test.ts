@@ -1,0 +1,75 @@
+// A power cut brings back a batch that the log had removed, and whose offset is deleted by then. If its
+// producer stayed in the state, the retry would be acknowledged as a duplicate, and never stored.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Offset } from '../../../common/base/brand.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { batchOfBytes } from '../../support/wire/batch.ts';
+import type { SimDiskFile } from '../world/sim-disk-file.ts';
+import { Follower } from './follower.ts';
+
+const batchFrom = (producerId: number): Uint8Array =>
+  batchOfBytes(500, { producerId, producerEpoch: 0, baseSequence: 0 });
+
+/** The batch reaches the device, but its write fails. */
+async function failWrite(follower: Follower, code: 'io' | 'no-space', canUndo = true): Promise<void> {
+  const { context, active } = follower.stored.log;
+  const file = context.files.use(active.logPath) as SimDiskFile;
+  const working = { writeSync: file.writeSync.bind(file), truncate: file.truncate.bind(file) };
+  const fail = (): never => {
+    throw new DiskError(code, file.path, 'the write has failed');
+  };
+  file.writeSync = (buffers, position) => {
+    working.writeSync(buffers, position);
+    file.openInode.finishSync(file.openInode.syncImage());
+    fail();
+  };
+  if (!canUndo) file.truncate = fail;
+  await follower.copy(1, 0, batchFrom(9));
+  Object.assign(file, working);
+}
+
+const removals: Readonly<Record<string, (follower: Follower) => Promise<void>>> = {
+  'a write without space': (follower) => failWrite(follower, 'no-space'),
+  'a failed rollback and a checkpoint': async (follower) => {
+    await failWrite(follower, 'no-space', false);
+    follower.stored.checkpointDue = true;
+    await follower.checkpoint();
+  },
+  'an I/O error in a run and a restart': async (follower) => {
+    follower.life.opened.store.bypass.bytesMin = 1;
+    await failWrite(follower, 'io');
+    await follower.kill();
+  },
+  'a truncation': async (follower) => {
+    await follower.copy(1, 0, batchFrom(9));
+    await follower.stored.log.active.sync();
+    await follower.truncate(1);
+  },
+};
+
+for (const [removal, remove] of Object.entries(removals))
+  for (const segmentBytes of [1_200, 1 << 20])
+    for (const start of [2, 3])
+      test(`a removed batch leaves no producer after ${removal} (segments of ${segmentBytes} bytes, start ${start})`, async () => {
+        const follower = await Follower.start({ segmentBytes });
+        // With a free file, a start needs no checkpoint.
+        await follower.fillWriteAheadFile();
+        await follower.copy(0, 0, batchFrom(0));
+        await follower.checkpoint();
+        await remove(follower);
+        for (const offset of [1, 2, 3]) await follower.copy(offset, 0, batchFrom(offset));
+        await follower.disk.syncDirectory(follower.stored.log.directory);
+        await follower.life.opened.store.deleteRecordsBefore(
+          follower.stored,
+          start as Offset,
+          'delete-records',
+        );
+        for (const step of ['loseUnsynced', 'loseUnsynced', 'kill', 'checkpoint', 'loseUnsynced'] as const) {
+          await follower[step]();
+          const { producers, logStartOffset, logEndOffset } = follower.stored.log;
+          const known = Array.from(producers.entries(), ({ producerId }) => producerId).sort((a, b) => a - b);
+          assert.deepEqual([known, logStartOffset, logEndOffset], [[0, 1, 2, 3], start, 4]);
+        }
+      });
