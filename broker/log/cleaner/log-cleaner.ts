@@ -13,7 +13,6 @@ import { DiskError } from '../../../common/port/disk.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import { storedBytesMax } from '../batch/decompressed-payload.ts';
 import { isCompacted } from '../log-config.ts';
-import { abortedBetween } from '../read/aborted-lookup.ts';
 import type { LogStore } from '../log-store.ts';
 import { removeSnapshotsInTransactions } from '../producers/snapshot-rules.ts';
 import { sealedSegments } from '../segment/sealed-segments.ts';
@@ -238,7 +237,7 @@ export class LogCleaner {
       const segments = log.segments.filter(
         (one) => one.baseOffset < range.end && one.nextOffset > range.start,
       );
-      const transactions = new CleanedTransactions(await abortedBetween(log, log.logStartOffset, range.end));
+      const transactions = new CleanedTransactions(log);
       // Only an earlier cleaning gives a marker its deletion time.
       if (limits.removesMarkers)
         await removeSnapshotsInTransactions(log, log.cleanedOffset, store.context.budget);

@@ -64,6 +64,7 @@ class MapBuilding {
       const { bytes, start } = batch;
       if (batchLastOffset(bytes, start) < this.#range.start) continue;
       if (batchBaseOffset(bytes, start) >= this.#end) return false;
+      if (this.#transactions.lacks(batch)) await this.#transactions.load(batch);
       if (this.#mayHoldNewest(batch) && !(await opening(segment, batch, () => this.#put(batch))))
         return false;
     }

@@ -31,8 +31,6 @@ import {
 } from '../../../common/protocol/record-batch.ts';
 import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import type { ProducerEntry } from '../../core/partition/producer-state.ts';
-import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
-import { abortedBetween } from '../read/aborted-lookup.ts';
 import { indexedTimestamp } from '../segment/batch-headers.ts';
 import type { ScannedBatch } from '../segment/batch-scan.ts';
 import type { AppendedBatch, Segment } from '../segment/segment.ts';
@@ -64,8 +62,6 @@ export class SegmentCopy {
   #buffers: Uint8Array[] = [];
   #batches: AppendedBatch[] = [];
   #bytes = 0;
-  /** The aborted transactions of the current input, by the offset of their marker. */
-  #aborted: ReadonlyMap<number, AbortedTxn> = new Map();
   #nextOffset: number;
   #leaderEpoch = -1;
   /** The first `bytes` of the first input stay as they are, and are not copied yet. */
@@ -85,9 +81,8 @@ export class SegmentCopy {
   async add(segment: Segment, isLast: boolean): Promise<void> {
     await this.#copyDeferred();
     if (segment.baseOffset === this.#output.baseOffset) this.#deferred = { segment, bytes: 0 };
-    const aborted = await abortedBetween(this.#pass.log, segment.baseOffset, segment.nextOffset);
-    this.#aborted = new Map(aborted.map((one) => [one.lastOffset, one]));
     for await (const batch of batchesIn(segment, this.#pass)) {
+      if (this.#rules.transactions.lacks(batch)) await this.#rules.transactions.load(batch);
       const ends = isLast && batch.position + batch.length === segment.size;
       const copy = await opening(segment, batch, () => this.#copyOf(batch, ends));
       if (copy === undefined) this.changed = true;
@@ -259,19 +254,23 @@ export class SegmentCopy {
   }
 
   async #put(bytes: Uint8Array): Promise<void> {
+    const batch = { bytes, start: 0, length: bytes.length };
+    if (this.#rules.transactions.lacks(batch)) await this.#rules.transactions.load(batch);
     this.#gather(bytes);
     if (this.#bytes < writeBytes) return;
     this.#write();
+    if (this.#output.transactions.isDue) this.#output.transactions.write();
     await this.#pass.pacer.rest();
   }
 
   #gather(bytes: Uint8Array): void {
     const lastOffset = batchLastOffset(bytes, 0);
+    const { transactions } = this.#rules;
     const isEmpty = batchRecordsCount(bytes, 0) === 0;
     const maxTimestamp = indexedTimestamp(bytes, 0);
     this.#buffers.push(bytes);
     // Without its marker, a consumer would also skip the next transactions of the producer.
-    const aborted = isEmpty ? undefined : this.#aborted.get(lastOffset);
+    const aborted = isEmpty ? undefined : transactions.abortedAt(batchProducerId(bytes, 0), lastOffset);
     this.#batches.push({ length: batchBytes(bytes, 0), lastOffset, maxTimestamp, aborted });
     this.#bytes += bytes.length;
     this.#nextOffset = lastOffset + 1;

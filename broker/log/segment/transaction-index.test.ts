@@ -1,9 +1,8 @@
-// A segment can have millions of aborted transactions. Each fetch, and each batch of a compaction, looks for a few of them.
+// A segment can have millions of aborted transactions. Each fetch looks for a few of them.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LogFixture } from '../../../test/sim/log/log-fixture.ts';
-import { CleanedTransactions } from '../cleaner/transactions.ts';
 import type { AbortedSearch } from './transaction-index.ts';
 
 const searchOf = (from: number, to: number): AbortedSearch => ({ from, to, found: [], hasEnded: false });
@@ -27,9 +26,6 @@ test('a lookup among 10,000 aborted transactions reads fewer than 50 of them', (
     search.found.map(({ firstOffset }) => firstOffset),
     [90_000, 90_010],
   );
-  const cleaned = new CleanedTransactions(entries);
-  const aborted = [89_999, 90_000, 90_005, 90_006, 100_000].filter((offset) => cleaned.isAborted(1, offset));
-  assert.deepEqual(aborted, [90_000, 90_005]);
   assert.ok(seen.size < 50, `${seen.size} were read`);
 });
 

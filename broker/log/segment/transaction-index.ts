@@ -262,6 +262,13 @@ export class TransactionIndex {
   /** Writes and syncs the entries that the file lacks. Rejects with DiskError. */
   async sync(): Promise<void> {
     if (this.#expected !== undefined) return;
+    this.write();
+    this.isDue = false;
+    await syncIndexFile(this.#segment, suffix);
+  }
+
+  /** Frees the memory of the new entries of a verified list. `sync` is still due. Throws DiskError. */
+  write(): void {
     const { context } = this.#segment;
     const first = Math.max(0, this.#pages.length - 1);
     const position = first * this.#pageBytes + (this.#pages[first]?.bytes ?? 0);
@@ -276,7 +283,5 @@ export class TransactionIndex {
     summarize(this.#pages, bytes, this.#pageBytes, context.crc32c);
     this.#cache.putWritten(this, bytes, position, this.#pageBytes);
     this.#unwritten = [];
-    this.isDue = false;
-    await syncIndexFile(this.#segment, suffix);
   }
 }

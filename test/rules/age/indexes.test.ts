@@ -12,6 +12,7 @@ import { readCold } from '../../../broker/log/read/log-reader.ts';
 import { offsetForTimestamp, offsetOfMaxTimestamp } from '../../../broker/log/read/offset-lookup.ts';
 import { timestampNear } from '../../../broker/log/read/record-age.ts';
 import { closeLogStore } from '../../../broker/log/recovery/store-open.ts';
+import { TransactionIndex } from '../../../broker/log/segment/transaction-index.ts';
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { ChunkPool } from '../../../common/base/chunk.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
@@ -171,6 +172,25 @@ test('a start and a read with read_committed open only the files of a few segmen
   }
   assertLevel(logs[0].opens, logs[1].opens, 0);
   assertLevel(logs[0].bytesRead, logs[1].bytesRead, 0);
+});
+
+test('compaction reads and writes the aborts of a log in portions', async (context) => {
+  const held: number[] = [];
+  const collect = context.mock.method(TransactionIndex.prototype, 'collect');
+  for (const batches of [4000, 32_000]) {
+    const { follower, log } = await CountedLog.filled(1, batches, abortedBatch);
+    Object.assign(log.config, { cleanupPolicy: ['compact'], minCleanableDirtyRatio: 0 });
+    log.roll();
+    const writes = context.mock.method(log.context.files.indexPages, 'putWritten');
+    collect.mock.resetCalls();
+    assert.equal(await follower.life.cleaner.run(), 1);
+    const read = collect.mock.calls.map(({ arguments: [search] }) => search.found.length);
+    const written = writes.mock.calls.map(({ arguments: [, bytes] }) => bytes.length / 34);
+    held.push(Math.max(...read, ...written));
+    assert.equal((await abortedBetween(log, 0, batches)).length, batches / 2);
+  }
+  context.diagnostic(`${held.join(' and ')} aborts`);
+  assertLevel(held[0]!, held[1]!, 2000);
 });
 
 async function usedMemory(): Promise<number> {

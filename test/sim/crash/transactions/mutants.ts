@@ -44,7 +44,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'compaction drops aborted transactions whose records stay',
     file: 'broker/log/cleaner/segment-copy.ts',
-    find: 'isEmpty ? undefined : this.#aborted.get(lastOffset)',
+    find: 'isEmpty ? undefined : transactions.abortedAt(batchProducerId(bytes, 0), lastOffset)',
     replace: 'undefined',
     expects: /consumers read offset .* whose outcome is abort/,
     seed: 72,
