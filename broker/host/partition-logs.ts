@@ -39,7 +39,7 @@ export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep'> {
   /** Topics whose deletion is committed. */
   readonly removed: ReadonlySet<TopicId>;
   /** The write-ahead log accepts no more entries. */
-  readonly onWalFailure: (error: Error) => void;
+  readonly onWalFailure?: (error: Error) => void;
 }
 
 export interface PartitionLogs extends OpenedStore {
@@ -100,6 +100,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   const walFolder = `${directory}/wal`;
   const foreign = !disk.exists(walFolder);
   options.onStep?.(() => 'reading the write-ahead log');
+  let store: OpenedStore['store'] | undefined;
   const wal = await WriteAheadLog.open({
     disk,
     directory: walFolder,
@@ -108,7 +109,10 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
     logger,
     limits: { ...walLimits, fileBytes: roundUp(configs.brokerConfig(image).logWalFileBytes) },
     closedAt: readClosedAt(disk, directory),
-    onFailure: onWalFailure,
+    onFailure: (error) => {
+      store?.goOffline(error);
+      onWalFailure?.(error);
+    },
   });
   const tail = new TailCache({
     pool,
@@ -135,6 +139,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
       wal,
       foreign,
       removed,
+      onCreated: (created) => (store = created),
       onStep: options.onStep,
       known: knownPartitions(image, configs),
       mayHaveRenames: image.features.has(undeleteVersion) || replacedTopicsIn(image).size > 0,

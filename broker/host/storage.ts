@@ -95,7 +95,6 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
     });
     const { metadata, removedTopics } = cluster;
     await withSpace(options, async () => options.restoreLogs?.(identity, metadata.image()));
-    let fail: (error: Error) => void = options.onDiskFailure;
     const opened = await withSpace(options, () =>
       openWithProgress({
         ports,
@@ -104,13 +103,9 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
         configs,
         removed: removedTopics,
         onStep: options.onRecoveryStep,
-        onWalFailure: (error) => fail(error),
+        onWalFailure: options.onDiskFailure,
       }),
     );
-    fail = (error) => {
-      opened.store.goOffline(error);
-      options.onDiskFailure(error);
-    };
     const storage: Storage = {
       ...opened,
       identity,

@@ -65,6 +65,8 @@ export interface OpenStoreOptions {
   readonly isRetired?: (topicId: TopicId, partition: number) => boolean;
   /** True once the cluster has kept a deleted topic. Before, a folder with another name than its topic is a stray. */
   readonly mayHaveRenames?: boolean;
+  /** Gets the store before the recovery. The caller takes it offline if the write-ahead log fails. */
+  readonly onCreated?: (store: LogStore) => void;
   /** A step of the recovery begins. `progress` tells at any time how far it is. */
   readonly onStep?: ((progress: () => string) => void) | undefined;
 }
@@ -410,6 +412,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
   const { context, wal } = options;
   const { disk, directory } = context;
   const store = new LogStore(context, wal);
+  options.onCreated?.(store);
   const checkpointer = new Checkpointer(store);
   const cleanPath = `${directory}/${cleanShutdownName}`;
   const wasClean = disk.exists(cleanPath);
@@ -440,6 +443,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
   }
   const replayedBatches = await recoverLogs(opening);
   await forgetAbsent(opening);
+  assertOnline(store);
   void store.folders.run();
   const { strays, damaged } = opening;
   return {

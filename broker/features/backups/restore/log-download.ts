@@ -103,7 +103,6 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
     image,
     configs,
     removed: new Set(),
-    onWalFailure: (error) => store.goOffline(error),
   });
   const builder = new ReplicaBuilder(run, points, store, plan.timeMs);
   const total = own.reduce((sum, { files }) => sum + files.bytes, 0);
