@@ -113,6 +113,8 @@ export class PartitionLog {
   readonly abortedRepair: AbortedRepair = new AbortedRepair(this);
   #pending: PendingBatch[] = [];
   #pendingBytes = 0;
+  /** A rollback has failed, so the file of this segment may still have its batches. */
+  #untrimmed: Segment | undefined;
 
   constructor(options: PartitionLogOptions, state?: PartitionLogState) {
     this.topic = options.topic;
@@ -334,6 +336,7 @@ export class PartitionLog {
   #roll(baseOffset: Offset): Segment {
     const old = this.active;
     assert(baseOffset >= old.nextOffset, 'segments do not overlap');
+    if (old === this.#untrimmed) old.undoAppend(old.size);
     old.seal();
     this.namesDirty = true;
     const segment = new Segment(this.context, baseOffset, 0, baseOffset);
@@ -385,7 +388,7 @@ export class PartitionLog {
     this.logEndOffset = this.writtenOffset;
     this.tail.clear();
     active.sealed = false;
-    // If the files cannot be changed now, the next append overwrites the extra bytes. Without one, recovery truncates them.
+    // If the files cannot be changed now, the next append overwrites the extra bytes. A roll or a recovery truncates the rest.
     try {
       for (const segment of rolled) segment.markDeleted();
       if (active.size !== mark.size) active.truncate(mark.size, mark.nextOffset);
@@ -393,6 +396,7 @@ export class PartitionLog {
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       active.forgetBeyond(mark.size, mark.nextOffset);
+      this.#untrimmed = active;
     }
   }
 

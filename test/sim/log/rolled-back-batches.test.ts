@@ -73,3 +73,16 @@ for (const [removal, remove] of Object.entries(removals))
           assert.deepEqual([known, logStartOffset, logEndOffset], [[0, 1, 2, 3], start, 4]);
         }
       });
+
+test('a sealed segment does not keep the batch of a failed rollback', async () => {
+  const follower = await Follower.start({ segmentBytes: 1_200 });
+  await follower.copy(0, 0, batchFrom(0));
+  await failWrite(follower, 'no-space', false);
+  await follower.copy(1, 1, batchOfBytes(1_000));
+  await follower.checkpoint();
+  await follower.loseUnsynced();
+  assert.deepEqual(follower.batches, [
+    [0, 0],
+    [1, 1],
+  ]);
+});
