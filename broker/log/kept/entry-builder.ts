@@ -9,6 +9,7 @@ import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { type EpochStart, LeaderEpochs } from '../../../common/base/leader-epochs.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Random } from '../../../common/port/random.ts';
+import { batchProducerId, isTransactionalBatch } from '../../../common/protocol/record-batch.ts';
 import type { KeptRange } from '../../core/removal/reasons.ts';
 import { earlyRetentionShare, hasUsedRetention, retentionEndOf } from '../../core/removal/source-start.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
@@ -24,6 +25,7 @@ import {
   piecePath,
   type EntryOnDisk,
 } from './entry-files.ts';
+import { EntryReader } from './entry-reader.ts';
 import { createPiece, type PieceContext, syncPart } from './piece-files.ts';
 import { nextPart, type SegmentPart } from './segment-part.ts';
 import type { RangeWithCut } from './split-transactions.ts';
@@ -48,6 +50,7 @@ export interface EarlierEntries {
 const collectingShare = 1 / 7;
 /** Each move writes the file `entry` again, so an entry with this many pieces and transactions takes no more. */
 const listedMax = 1_000;
+const readBytes = 1 << 20;
 
 const epochAt = (epochs: readonly EpochStart[], offset: number): LeaderEpoch =>
   new LeaderEpochs(epochs).epochFor(offset as Offset) ?? (-1 as LeaderEpoch);
@@ -113,11 +116,11 @@ export class EntryBuilder {
       from = part.endOffset;
       last = part;
     }
-    if (pieces.length === 0 || this.#log.closed) return undefined;
+    if (pieces.length === 0) return undefined;
     const later = this.#epochs.filter(({ startOffset }) => startOffset > start && startOffset < end);
     const added = [{ epoch: epochAt(this.#epochs, start), startOffset: start as Offset }, ...later];
     const isNew = ({ epoch }: EpochStart): boolean => start < end && epoch !== before.epochs.at(-1)?.epoch;
-    const entry: EntryOnDisk = {
+    let entry: EntryOnDisk = {
       ...before,
       keptAtMs: Math.floor(this.#context.clock.wall()),
       epochs: [...before.epochs, ...added.filter(isNew)],
@@ -125,7 +128,24 @@ export class EntryBuilder {
       pieces,
       transactions: [...before.transactions, ...(start < end ? transactions : [])],
     };
+    const unknown = transactions.find(({ producerId }) => producerId === anyProducerId);
+    if (unknown !== undefined && start < end) entry = await this.#withEachProducer(entry, unknown);
+    if (this.#log.closed) return undefined;
     return entry.reason === 'source-start' ? this.#withMove(entry, before, { ...last, maxTimestamp }) : entry;
+  }
+
+  /** Release 0.3.0 ignores `anyProducerId`. So each producer that can be read gets its own copy of `unknown`. */
+  async #withEachProducer(entry: EntryOnDisk, unknown: KeptTransaction): Promise<EntryOnDisk> {
+    const reader = new EntryReader(this.#context);
+    const ids = new Set<number>();
+    for (let offset = unknown.firstOffset; offset < entry.pieces.at(-1)!.endOffset; ) {
+      const { batches, nextOffset } = await reader.read(entry, offset, readBytes);
+      this.#context.requireOpen();
+      for (const { bytes } of batches) if (isTransactionalBatch(bytes, 0)) ids.add(batchProducerId(bytes, 0));
+      offset = nextOffset;
+    }
+    const named = Array.from(ids, (producerId) => ({ ...unknown, producerId }));
+    return { ...entry, transactions: [...entry.transactions, ...named] };
   }
 
   async #firstPart(): Promise<SegmentPart | undefined> {

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { emptyBatches } from '../../../broker/log/batch/empty-batches.ts';
+import { readEntries } from '../../../broker/log/kept/entry-files.ts';
 import { abortedBetween } from '../../../broker/log/read/aborted-lookup.ts';
 import { closeLogStore } from '../../../broker/log/recovery/store-open.ts';
 import type { Segment } from '../../../broker/log/segment/segment.ts';
@@ -85,6 +86,12 @@ test('kept transactions are undecided if both their list and their log are damag
   const { id } = store.kept.list()[0]!;
   assert.equal((await store.kept.read(id, 0, 1))?.batches[0]?.outcome, 'committed');
   assert.equal((await store.kept.read(id, 1, 1))?.batches[0]?.outcome, 'undecided');
+  // Release 0.3.0 finds a transaction only by the id of its producer.
+  const { entries } = await readEntries(store.context, store.context.budget);
+  assert.deepEqual(
+    entries[0]!.transactions.filter(({ producerId }) => producerId === 1),
+    [{ producerId: 1, firstOffset: 0, lastOffset: 3, outcome: 'undecided' }],
+  );
 });
 
 function damageSegment({ disk, stored }: Follower, index: number): void {
