@@ -1,5 +1,9 @@
 /** A leader lists only the ends of a long log. It still notices other histories and missing objects. */
 import assert from 'node:assert/strict';
+import {
+  PartitionSaver,
+  type SaverContext,
+} from '../../../broker/features/backups/points/partition-saver.ts';
 import { invalidationKey } from '../../../broker/features/bucket/rules/invalidation.ts';
 import { objectKey, parseObjectKey } from '../../../broker/features/bucket/rules/object-key.ts';
 import { listingLimits } from '../../../broker/features/bucket/rules/listing-limits.ts';
@@ -117,3 +121,29 @@ scenario('a listing with a short page forgets no object that is uploaded meanwhi
   await fixture.sleep(5_000);
   assert.deepEqual([requests.filter((one) => one === 'put').length, manager.gaps], [1, []]);
 });
+
+longScenario(
+  'a restore point notices a missing object while a new leader still lists',
+  async (fixture, prefix) => {
+    const { cluster, bucket } = fixture;
+    bucket.generated.delete(keyAt(fixture, prefix, count / 2));
+    bucket.latencyMs = 2_000;
+    await restartLeader(fixture);
+    const { storage, tiered } = cluster.broker(3);
+    const order = {
+      ...managerOf(fixture).place,
+      pointId: 'point',
+      previous: undefined,
+      isWanted: () => true,
+    };
+    // All records are in objects, so a save writes no point file.
+    const context: Partial<SaverContext> = { ports: storage.store.context, tiered: tiered! };
+    const save = (): Promise<string> =>
+      new PartitionSaver(context as SaverContext, order).save().then(() => 'saved', String);
+    const withoutLocalRecords = save();
+    await fixture.write(1);
+    assert.equal(managerOf(fixture).summary, undefined);
+    const refusal = 'SaveError: the bucket lacks its offsets 100 to 100';
+    assert.deepEqual(await Promise.all([withoutLocalRecords, save()]), [refusal, refusal]);
+  },
+);

@@ -128,7 +128,8 @@ export class PartitionSaver {
   /** Resolves to the end of the objects, which is at least `wanted` unless the topic has stopped its uploads. */
   async #upload(manager: LeaderObjectManager, wanted: number): Promise<number> {
     const { tiered } = this.#context;
-    const end = (): number => manager.uploadedEnd ?? this.#order.leader.stored.log.localStartOffset;
+    // Unlike `uploadedEnd`, this waits for the whole listing of a new leader, which finds the gaps.
+    const end = (): number => manager.uploaded?.end ?? this.#order.leader.stored.log.logStartOffset;
     const problem = (): string | undefined =>
       (tiered.bucket.link.ownership.problem ?? tiered.check.problem)?.message;
     // `hurry` makes the manager upload these records as soon as they are stable.
