@@ -156,7 +156,7 @@ export function rebuildProducers(log: PartitionLog, emptyAt: number | undefined)
 export async function continueProducers(log: PartitionLog, from: number): Promise<void> {
   const { producers } = log;
   for (const segment of log.segments.slice(log.segmentIndexFor(from))) {
-    if (segment.baseOffset > from) log.snapshots.note(segment.baseOffset, producers);
+    if (segment.baseOffset > from) log.snapshots.noteScanned(segment.baseOffset, producers);
     if (segment.size === 0 || segment.removed) continue;
     for await (const { bytes, start } of batchesFrom(log, segment, from))
       if (batchBaseOffset(bytes, start) >= from) applyToProducers(producers, bytes, start);

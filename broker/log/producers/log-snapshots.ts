@@ -15,6 +15,14 @@ import { withReserve } from './snapshot-reserve.ts';
 /** Above this number of noted entries, the oldest segments get no snapshot. A truncation then reads them too. */
 const notedEntriesMax = 500_000;
 
+/** The same for the scans of one start, in all logs together. Without a checkpoint, they pass each segment. */
+export const recoveryNotes: { readonly entriesMax: number } = { entriesMax: 100_000 };
+
+/** The logs of a start share it. */
+export interface NoteBudget {
+  entriesLeft: number;
+}
+
 export interface SnapshotWrite {
   readonly budget: WorkBudget;
   /** True once the log is closed or truncated. Nothing is written then. */
@@ -29,6 +37,7 @@ interface NotedState {
 
 export class LogSnapshots {
   readonly #context: SegmentContext;
+  readonly #noteBudget: NoteBudget;
   /** The newest synced snapshot. Undefined if the next checkpoint of the log must write one. */
   current: SnapshotPlace | undefined;
   #offsets: number[] | undefined;
@@ -36,7 +45,8 @@ export class LogSnapshots {
   #noted: NotedState[] = [];
   #writing: Promise<void> | undefined;
 
-  constructor(context: SegmentContext) {
+  constructor(context: SegmentContext, noteBudget: NoteBudget = { entriesLeft: Infinity }) {
+    this.#noteBudget = noteBudget;
     this.#context = context;
   }
 
@@ -48,6 +58,13 @@ export class LogSnapshots {
   /** `producers` is the state before `offset`. It replaces the notes from there on. */
   note(offset: number, producers: ProducerState): void {
     this.#note(offset, [...producers.entries()]);
+  }
+
+  /** Like `note`, for a segment that a scan passes. Its snapshot only shortens a truncation, so it may get none. */
+  noteScanned(baseOffset: number, producers: ProducerState): void {
+    if (producers.size > this.#noteBudget.entriesLeft) return;
+    this.#noteBudget.entriesLeft -= producers.size;
+    this.note(baseOffset, producers);
   }
 
   #note(offset: number, entries: readonly ProducerEntry[]): void {

@@ -2,6 +2,7 @@
 
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
+import type { NoteBudget } from '../producers/log-snapshots.ts';
 import type { ScanOptions } from '../segment/batch-scan.ts';
 import type { Segment, SegmentContext } from '../segment/segment.ts';
 import type { RecoveryReads } from './recovery-reads.ts';
@@ -13,6 +14,7 @@ export interface OpenPartitionOptions {
   readonly context: SegmentContext;
   readonly reads: RecoveryReads;
   readonly budget: WorkBudget;
+  readonly noteBudget?: NoteBudget;
   readonly clean: boolean;
   /**
    * The first segment may begin after `logStartOffset`. The checkpoint with the real start is lost, or another program wrote the

@@ -271,7 +271,7 @@ async function scanTail(recovery: Recovery, segments: Segment[]): Promise<void> 
     if (next.baseOffset !== segment.nextOffset)
       return dropLater(recovery, segments, index, begin.durableOffset);
     if (next.baseOffset >= recovery.producersFrom)
-      recovery.snapshots.note(next.baseOffset, recovery.producers);
+      recovery.snapshots.noteScanned(next.baseOffset, recovery.producers);
     start = { position: 0, offset: next.baseOffset };
   }
 }
@@ -348,7 +348,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
   const recovery: Recovery = {
     options,
     names: hasSaved ? fileNames(context) : names,
-    snapshots: new LogSnapshots(context),
+    snapshots: new LogSnapshots(context, options.noteBudget),
     epochs: readEpochs(options),
     producers: new ProducerState(),
     scanned: new ScannedTail(),

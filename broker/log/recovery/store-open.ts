@@ -38,6 +38,7 @@ import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
 import { misplacedFolders, topicIdIn, withPresentNames } from './renamed-topics.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { DamagedLogError } from '../corrupt-log.ts';
+import { type NoteBudget, recoveryNotes } from '../producers/log-snapshots.ts';
 import { readDeletedAppends } from './deleted-appends.ts';
 import { type RecoveredLogs, startWriteAhead, syncsInFlight } from './durable-recovery.ts';
 
@@ -93,6 +94,7 @@ interface Opening extends RecoveredLogs {
   /** The keys are those of `walKey`. */
   readonly truncations: ReadonlyMap<string, LoggedTruncations>;
   deletedAppends?: Promise<ReadonlyMap<string, ScannedTail>>;
+  readonly noteBudget: NoteBudget;
   readonly reads: RecoveryReads;
   readonly scanned: Map<StoredPartition, ScannedTail>;
   /** The last checkpoint of each log. A log that ends earlier has lost records. */
@@ -128,6 +130,7 @@ function optionsFor(
   return {
     context: { disk, files, crc32c, directory: `${directory}/${opening.misplaced.get(name) ?? name}` },
     reads: opening.reads,
+    noteBudget: opening.noteBudget,
     budget,
     detachKept: (baseOffset, offset) => opening.store.kept.detach(identity, baseOffset, offset),
     clean: opening.wasClean,
@@ -401,6 +404,7 @@ async function recoverLogs(opening: Opening): Promise<number> {
       await rebuildProducers(stored.log, hadNone ? stored.log.recoveryPoint : undefined);
   }
   for (const [log, deleted] of opening.deleted) if (deleted.isNeededBy(log)) await deleted.restore(log);
+  opening.noteBudget.entriesLeft = Infinity;
   assumeCompactions(opening);
   options.onStep?.(() => 'syncing the recovered logs');
   await startWriteAhead(opening, replay.truncated);
@@ -429,6 +433,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
     startOffsets: foreignOffsets(logStartCheckpointName),
     truncations: await readLoggedTruncations(wal),
     reads: new RecoveryReads(context.clock),
+    noteBudget: { entriesLeft: recoveryNotes.entriesMax },
     scanned: new Map(),
     deleted: new Map(),
     pointOf: new Map(),
