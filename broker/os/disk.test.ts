@@ -27,7 +27,11 @@ for (const [title, sizes] of [
   test(`the space of a disk is right with ${title}`, (context) => {
     context.mock.method(fs, 'statfsSync', () => ({ blocks: 1000, bavail: 10, ...sizes }));
     applyMocks(context);
-    assert.deepEqual(nodeDisk.space(tmpdir()), { totalBytes: 4_096_000, freeBytes: 40_960 });
+    assert.deepEqual(nodeDisk.space(tmpdir()), {
+      totalBytes: 4_096_000,
+      freeBytes: 40_960,
+      marginBytes: 128_000,
+    });
   });
 
 for (const [platform, syncs] of [
