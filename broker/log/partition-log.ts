@@ -363,13 +363,8 @@ export class PartitionLog {
   /** Rolls back all pending batches, as after a failed `write`. */
   rollBackUnwritten(): void {
     const { active } = this;
-    this.#rollBack({
-      segments: this.#segments.length,
-      active,
-      size: active.size,
-      nextOffset: active.nextOffset,
-      triedWrite: false,
-    });
+    const { size, nextOffset } = active;
+    this.#rollBack({ segments: this.#segments.length, active, size, nextOffset, triedWrite: false });
   }
 
   #rollBack(mark: {
