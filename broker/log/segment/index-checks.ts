@@ -98,7 +98,7 @@ export async function checkEnds(indexes: CheckedIndexes): Promise<number> {
   if (last?.maxTimestamp === newest && last.lastOffset === time?.offset) return last.position;
   const timed = time === undefined ? 0 : await checkTime(indexes, time);
   if (end === undefined || timed >= end.value) return timed;
-  const from = Math.max(timed, await provenPosition(segment, newest));
+  const from = Math.max(timed, provenPosition(segment, newest));
   const next = await firstHeader(
     segment,
     from,

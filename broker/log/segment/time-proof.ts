@@ -5,7 +5,7 @@
 // The checksum also covers the batch header at that position, with its offset and leader epoch. So the file is
 // invalid once any release has replaced these batches. Its loss costs only a scan.
 //
-// All functions reject with IndexChanged and DiskError.
+// All functions may fail with IndexChanged and DiskError.
 
 import { isNoSpace } from '../../../common/port/disk.ts';
 import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
@@ -17,15 +17,11 @@ const positionAt = 4;
 const timestampAt = 8;
 const proofBytes = 16;
 
-async function checksumOf(segment: IndexedSegment, proof: Uint8Array, position: number): Promise<number> {
+/** The batch is near the end, and was just written or read. So a checkpoint need not queue behind cold reads. */
+function checksumOf(segment: IndexedSegment, proof: Uint8Array, position: number): number {
   const bytes = new Uint8Array(proofBytes + batchHeaderBytes);
   bytes.set(proof);
-  const lease = segment.context.files.lease(segment.logPath);
-  try {
-    await lease.file.read(bytes.subarray(proofBytes), position);
-  } finally {
-    lease.release();
-  }
+  segment.context.files.use(segment.logPath).readSync(bytes.subarray(proofBytes), position);
   return segment.context.crc32c(bytes, positionAt, bytes.length);
 }
 
@@ -40,8 +36,7 @@ export async function writeTimeProof(
   const view = new DataView(proof.buffer);
   view.setUint32(positionAt, position);
   view.setFloat64(timestampAt, timestamp);
-  view.setUint32(0, await checksumOf(segment, proof, position));
-  requireVersion(segment, indexVersion);
+  view.setUint32(0, checksumOf(segment, proof, position));
   try {
     writeCheckedFile(context.disk, segment.path(suffix), proof);
     await syncIndexFile(segment, suffix);
@@ -51,12 +46,12 @@ export async function writeTimeProof(
 }
 
 /** Returns a position before which no batch is newer than `timestamp`; 0 without a valid proof. */
-export async function provenPosition(segment: IndexedSegment, timestamp: number): Promise<number> {
+export function provenPosition(segment: IndexedSegment, timestamp: number): number {
   requireVersion(segment, segment.indexVersion);
   const proof = readFileIfAny(segment.context.disk, segment.path(suffix));
   if (proof?.length !== proofBytes) return 0;
   const view = new DataView(proof.buffer, proof.byteOffset);
   const position = view.getUint32(positionAt);
   if (position >= segment.size || view.getFloat64(timestampAt) > timestamp) return 0;
-  return view.getUint32(0) === (await checksumOf(segment, proof, position)) ? position : 0;
+  return view.getUint32(0) === checksumOf(segment, proof, position) ? position : 0;
 }
