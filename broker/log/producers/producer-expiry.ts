@@ -26,7 +26,11 @@ const lastWriteOf = (entry: ProducerEntry): number[] => [
   entry.lastTimestamp,
 ];
 
-async function loadTimes({ context, producers }: PartitionLog, budget: WorkBudget): Promise<void> {
+async function loadTimes(
+  { context, producers }: PartitionLog,
+  now: number,
+  budget: WorkBudget,
+): Promise<void> {
   const bytes = readFileIfAny(context.disk, `${context.directory}/${fileName}`);
   if (bytes === undefined || bytes.length % rowBytes !== headerBytes) return;
   const view = new DataView(bytes.buffer, bytes.byteOffset);
@@ -36,7 +40,9 @@ async function loadTimes({ context, producers }: PartitionLog, budget: WorkBudge
     const entry = producers.get(view.getFloat64(at));
     if (entry === undefined) continue;
     const isSame = lastWriteOf(entry).every((value, index) => value === view.getFloat64(at + 8 * index));
-    if (isSame) producers.idleSince.set(entry, view.getFloat64(at + timeAt));
+    const since = view.getFloat64(at + timeAt);
+    // A clock that was a year ahead must not keep its producers for that year.
+    if (isSame && since <= now) producers.idleSince.set(entry, since);
   }
 }
 
@@ -65,7 +71,7 @@ export async function expireProducers(
   const { producers, truncations } = log;
   const { budget, clock } = store.context;
   if (producers.size === 0 || !log.hasFolder) return;
-  if (storedAt === undefined) await loadTimes(log, budget);
+  if (storedAt === undefined) await loadTimes(log, clock.wall(), budget);
   const now = clock.wall();
   const needsStoring = (entry: ProducerEntry): boolean => {
     const since = producers.idleSince.get(entry) ?? -Infinity;
