@@ -111,6 +111,15 @@ test('a fetch of an old 1 MB reads it once and does not copy it', async (context
   const broker = await brokerWithTopic(context, large);
   await broker.restart();
   assert.equal(await fetch(broker, 0), large.length);
+  // A start opens no segment. So its first reader does, and checks the last entries of its indexes.
+  broker.takeCosts().assertWithin({
+    ...background,
+    'synchronous disk calls': 5,
+    'asynchronous disk calls': 4,
+    'bytes read': large.length + 200,
+    'socket writes': 1,
+  });
+  assert.equal(await fetch(broker, 0), large.length);
   broker.takeCosts().assertWithin({
     ...background,
     'asynchronous disk calls': 1,
