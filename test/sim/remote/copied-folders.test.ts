@@ -431,7 +431,10 @@ scenario('a follower skips to no object that was listed while the folders may be
   await fixture.write(2);
   await cluster.broker(1).tiered!.objectManagerOf(cluster.replica(1).leader!)!.untilUploaded(4);
   await takePoint(fixture);
-  cluster.cutPower(1, 2, 3);
+  // Otherwise the order of the fencing decides if the partition waits for broker 2, as the last member of its ISR.
+  cluster.cutPower(2);
+  await cluster.until(() => cluster.partition().isr.join() === '1');
+  cluster.cutPower(1, 3);
   cluster.erase(2);
   await cluster.start([1, 3]);
   await fixture.untilLeads(1);
