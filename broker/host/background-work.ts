@@ -14,6 +14,7 @@ import { sleep, type TimerHandle } from '../../common/port/timers.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { BrokerCalls } from './broker-calls.ts';
 import { KeptUpkeep } from './kept-upkeep.ts';
+import { renewReserve } from './metadata-log/metadata-folder.ts';
 import type { Storage } from './storage.ts';
 import type { TopicImage } from '../core/metadata/topics.ts';
 
@@ -176,8 +177,11 @@ export class BackgroundWork {
     this.#sinceCheckpointMs += waitedMs;
     const isIntervalOver =
       this.#sinceCheckpointMs >= this.#options.config().logFlushOffsetCheckpointIntervalMs;
-    if (isIntervalOver) this.#sinceCheckpointMs = 0;
-    return this.housekeeping.checkpointIfNeeded(isIntervalOver);
+    if (!isIntervalOver) return this.housekeeping.checkpointIfNeeded();
+    this.#sinceCheckpointMs = 0;
+    await this.housekeeping.checkpointIfNeeded(isIntervalOver);
+    const { state, context } = this.#options.storage.store;
+    if (state === 'online') await renewReserve(context.disk, context.directory);
   }
 
   async #retain(): Promise<void> {

@@ -122,6 +122,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
     appendChunkBytes: limits.tailAppendChunkBytes,
   });
   const files = new FilePool(disk, limits.openFilesMax);
+  files.onDamagedIndex = (segment) => logger.warn('a damaged index is rebuilt', { segment });
   try {
     const opened = await openLogStore({
       context: {

@@ -22,7 +22,7 @@ function diskCheck({ store }: Storage): HealthCheck {
   if (store.state === 'online') return check(name, 'ok');
   const what =
     store.state === 'full'
-      ? 'no space is left: writes are refused until there is some'
+      ? 'little or no space is left: writes may be refused'
       : 'writing failed: nothing is written until a restart';
   const found = check(name, 'degraded', `${what} (${store.stateReason})`);
   return store.state === 'offline' ? { ...found, restartHelps: true } : found;

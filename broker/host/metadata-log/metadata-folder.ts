@@ -8,6 +8,7 @@ import { DurableOffset } from './durable-offset.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
 import { replayMetadata } from './metadata-replay.ts';
 import type { SnapshotTools } from './metadata-snapshot.ts';
+import { MetadataReserve } from './metadata-reserve.ts';
 import { RaftLog } from './raft-log.ts';
 import { readRaftLog, type StoredRaftLog } from './stored-raft-log.ts';
 
@@ -21,7 +22,7 @@ export interface MetadataFolderOptions {
   /** The log directory that holds the folder. */
   readonly logDirectory: string;
   readonly reserveBytes?: number;
-  /** The disk is full, and the start itself needs the space of the reserve. The next snapshot allocates the reserve again. */
+  /** The disk is full, and the start itself needs the space of the reserve. */
   readonly withoutReserve?: boolean;
 }
 
@@ -47,6 +48,11 @@ export async function openMetadataFolder(options: MetadataFolderOptions): Promis
   const { reserveBytes = reserveBytesDefault, withoutReserve = false } = options;
   const log = await RaftLog.open({ tools, logger, reserveBytes, withoutReserve }, stored);
   return { tools, stored, log, delta };
+}
+
+/** Allocates the reserve again if it was used, and the disk has room for it. Rejects with DiskError. */
+export function renewReserve(disk: Disk, logDirectory: string): Promise<void> {
+  return new MetadataReserve(disk, `${logDirectory}/${metadataFolderName}`, reserveBytesDefault).take();
 }
 
 /** Apache Kafka's log must not be opened. Some of its records would look like damage, and some of its files like valid ones. */

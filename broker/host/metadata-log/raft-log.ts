@@ -37,7 +37,7 @@ export interface RaftLogOptions {
   readonly tools: SnapshotTools;
   readonly logger: Logger;
   readonly reserveBytes: number;
-  /** The disk is full, and the start itself needs the space of the reserve. The next snapshot allocates the reserve again. */
+  /** The disk is full, and the start itself needs the space of the reserve. */
   readonly withoutReserve: boolean;
 }
 

@@ -36,6 +36,8 @@ export async function syncAndRelease(lease: FileLease): Promise<void> {
 export class FilePool {
   /** With it, appends to these files count as verifications. A broker sets it after its recovery. */
   trust: TrustPorts | undefined;
+  /** Called once before the damaged indexes of a segment are rebuilt. */
+  onDamagedIndex: ((logPath: string) => void) | undefined;
   readonly indexPages: IndexPages;
   readonly #disk: Disk;
   readonly #filesMax: number;

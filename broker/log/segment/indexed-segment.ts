@@ -39,12 +39,15 @@ export class DamagedIndexError extends DiskError {
   }
 }
 
+/** A crash or an earlier release can leave a segment without indexes, so this is no sign of a bad disk. */
+export class MissingIndexError extends DamagedIndexError {}
+
 export function requireVersion(segment: IndexedSegment, version: number): void {
   if (segment.removed || segment.indexVersion !== version) throw new IndexChanged();
 }
 
 const missingAsDamage = (error: unknown): unknown =>
-  error instanceof DiskError && error.code === 'not-found' ? new DamagedIndexError(error.path) : error;
+  error instanceof DiskError && error.code === 'not-found' ? new MissingIndexError(error.path) : error;
 
 /** Throws DamagedIndexError and DiskError. */
 export function indexFileBytes(segment: IndexedSegment, suffix: string): number {

@@ -14,7 +14,13 @@ import { checkedEntry, checkEnds, checkTime } from './index-checks.ts';
 import { hasEnded, type IndexEntry, IndexFile, type IndexSearch } from './index-file.ts';
 import { offsetFormat, timeFormat } from './index-formats.ts';
 import type { IndexLimits } from './index-pages.ts';
-import { DamagedIndexError, IndexChanged, type IndexedSegment, requireVersion } from './indexed-segment.ts';
+import {
+  DamagedIndexError,
+  IndexChanged,
+  type IndexedSegment,
+  MissingIndexError,
+  requireVersion,
+} from './indexed-segment.ts';
 import { writeTimeProof } from './time-proof.ts';
 
 /**
@@ -273,6 +279,7 @@ export class SegmentIndexes {
         const isDamage = error instanceof DamagedIndexError || error instanceof CorruptLogError;
         if (error instanceof IndexChanged || (isDamage && indexVersion !== segment.indexVersion)) continue;
         if (!(error instanceof DamagedIndexError) || ++repairs > repairsMax) throw error;
+        if (!(error instanceof MissingIndexError)) segment.context.files.onDamagedIndex?.(segment.logPath);
         this.reset('damaged');
       }
     }

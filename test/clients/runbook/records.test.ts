@@ -99,7 +99,7 @@ scenario(
       fillUp(join(disk, name));
       assert.equal(await produceCode(peer, 'kept'), errorCode.KAFKA_STORAGE_ERROR, name);
       await untilMetric(peer, /^caudal_disk_state\{.*"full"\} 1$/);
-      assert.match(await succeed(peer, 'caudal check ready'), /degraded +no space is left/);
+      assert.match(await succeed(peer, 'caudal check ready'), /degraded +little or no space is left/);
       await remedy();
       await eventually(async () => {
         // A producer retries, and its first write with enough space ends the state.

@@ -62,7 +62,7 @@ test('with a full disk, the broker is ready but degraded until there is space', 
   assert.equal(full.state, 'degraded');
   const disk = full.checks.find(({ name }) => name.startsWith('disk '));
   assert.equal(disk?.state, 'degraded');
-  assert.match(disk?.reason ?? '', /^no space is left: writes are refused until there is some \(.*ENOSPC/);
+  assert.match(disk?.reason ?? '', /^little or no space is left: writes may be refused \(.*ENOSPC/);
   assert.equal((await readyz(admin, '/livez')).state, 'ok');
   const text = await (await fetch(`http://${admin}/metrics`)).text();
   assert.match(text, /^kafka_log_logmanager_offlinelogdirectorycount 1$/m);

@@ -194,3 +194,11 @@ test('a restart does not write the reserve again', async (context) => {
   assert.ok(follower.disk.exists('/data/caudal-snapshot-reserve'));
   assert.ok(mock.calls.every(({ arguments: [path] }) => !path.includes('reserve')));
 });
+
+test('a used reserve returns with the next checkpoint, also after a restart without writes', async () => {
+  const follower = await checkpointed(3);
+  follower.disk.remove('/data/caudal-snapshot-reserve');
+  await follower.kill();
+  await follower.checkpoint();
+  assert.ok(follower.disk.exists('/data/caudal-snapshot-reserve'));
+});

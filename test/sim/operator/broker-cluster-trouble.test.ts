@@ -87,7 +87,7 @@ test('the volume of a pod determines its broker id, not the ordinal of the pod',
 test('a full disk is reported in the condition without a restart, and the condition clears once there is space', async () => {
   const fixture = await started();
   await fixture.driver.elapse(3_000_000);
-  fixture.brokers.illness = 'disk /var/lib/caudal: no space is left: writes are refused until there is some';
+  fixture.brokers.illness = 'disk /var/lib/caudal: little or no space is left: writes may be refused';
   await fixture.driver.elapse(310_000);
   assert.equal(fixture.condition('Stalled'), 'True BrokerDegraded');
   assert.match(fixture.message('Stalled'), /Broker 1: disk.*no space is left/);

@@ -171,7 +171,7 @@ export const brokerLogConfigDefinitions = [
     valid: { min: 0 },
     importance: 'high',
     scope: 'read-only',
-    documentation: 'Interval between checkpoints of the recovery points.',
+    documentation: 'Interval between checkpoints of the logs. Many written bytes cause one sooner.',
   },
   {
     name: 'log.flush.start.offset.checkpoint.interval.ms',
@@ -181,7 +181,7 @@ export const brokerLogConfigDefinitions = [
     importance: 'high',
     scope: 'read-only',
     documentation: 'Interval between checkpoints of the log start offsets.',
-    noEffect: 'the number of written bytes determines when a checkpoint is made',
+    noEffect: 'see log.flush.offset.checkpoint.interval.ms',
   },
   {
     name: 'log.index.interval.bytes',
