@@ -217,7 +217,7 @@ export class PartitionLog {
   ): PlacedBatch {
     const slice = this.#tailCache.admit(bytes, owner);
     const { start } = slice;
-    const memory = slice.held.chunk.bytes;
+    const memory = slice.chunk.bytes;
     placeBatch(memory, start, this.logEndOffset, epoch);
     const appendTime = this.config.messageTimestampType === 'LogAppendTime' ? now : undefined;
     if (appendTime !== undefined) {
@@ -234,8 +234,8 @@ export class PartitionLog {
    * be missing before them, where the leader has compacted its log: then the result is true. `owner` and `now` are as in `append`.
    */
   adopt(bytes: Uint8Array, owner: Chunk | undefined, now: WallMs | undefined): boolean {
-    const { held, start, end } = this.#tailCache.admit(bytes, owner);
-    const memory = held.chunk.bytes;
+    const { held, chunk, start, end } = this.#tailCache.admit(bytes, owner);
+    const memory = chunk.bytes;
     let hasGap = false;
     for (let at = start; at < end; ) {
       const next = at + batchBytes(memory, at);
@@ -245,7 +245,7 @@ export class PartitionLog {
       // Without this, a returning replica could keep records of an older epoch at the missing offsets.
       if (this.epochs.latest() === undefined)
         this.#assignEpoch(batchLeaderEpoch(memory, at), this.logEndOffset);
-      this.#add({ held, start: at, end: next }, now);
+      this.#add({ held, chunk, start: at, end: next }, now);
       at = next;
     }
     return hasGap;
@@ -253,9 +253,9 @@ export class PartitionLog {
 
   /** Adds one batch with its final offset and epoch. */
   #add(slice: TailSlice, now: WallMs | undefined): void {
-    const { held, start, end } = slice;
-    const memory = held.chunk.bytes;
-    held.chunk.retain();
+    const { chunk, start, end } = slice;
+    const memory = chunk.bytes;
+    chunk.retain();
     const baseOffset = batchBaseOffset(memory, start) as Offset;
     const lastOffset = batchLastOffset(memory, start);
     assert(lastOffset >= baseOffset, 'a batch covers at least one offset');
@@ -405,7 +405,7 @@ export class PartitionLog {
 
   /** Releases the memory of the batches that were written or rolled back. */
   release(): void {
-    for (const batch of this.#pending) batch.slice.held.chunk.release();
+    for (const batch of this.#pending) batch.slice.chunk.release();
     this.#pending = [];
     this.#pendingBytes = 0;
   }

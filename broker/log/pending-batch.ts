@@ -12,7 +12,7 @@ export interface PendingBatch extends AppendedBatch {
 }
 
 const bytesOf = (first: PendingBatch, last: PendingBatch): Uint8Array =>
-  first.slice.held.chunk.bytes.subarray(first.slice.start, last.slice.end);
+  first.slice.chunk.bytes.subarray(first.slice.start, last.slice.end);
 
 /** Joins batches that are adjacent in memory into one byte range each. The ranges are valid until `PartitionLog.release`. */
 export function runsOf(batches: readonly PendingBatch[]): Uint8Array[] {

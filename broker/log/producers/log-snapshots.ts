@@ -76,7 +76,7 @@ export class LogSnapshots {
   /** `producers` includes all pending batches, but only those of `before` precede the new segment. */
   noteRoll(baseOffset: number, producers: ProducerState, before: readonly PendingBatch[]): void {
     const entries = producers.entriesAfter((state) => {
-      for (const { slice } of before) applyToProducers(state, slice.held.chunk.bytes, slice.start);
+      for (const { slice } of before) applyToProducers(state, slice.chunk.bytes, slice.start);
     });
     this.#note(baseOffset, entries);
   }

@@ -8,7 +8,7 @@
 // The size limit is low while all readers keep up. It is raised when a reader needs older records.
 
 import { assert } from '../../../common/base/assert.ts';
-import type { Chunk, ChunkPool } from '../../../common/base/chunk.ts';
+import { Chunk, type ChunkPool } from '../../../common/base/chunk.ts';
 
 export interface TailCacheOptions {
   readonly pool: ChunkPool;
@@ -22,7 +22,8 @@ export interface TailCacheOptions {
 
 /** A chunk in the queue. Older chunks have a lower `sequence`. */
 export interface TailChunk {
-  readonly chunk: Chunk;
+  /** Empty after the eviction. Otherwise each stale range of a quiet partition would keep 256 KiB in memory. */
+  chunk: Chunk;
   readonly sequence: number;
   /** Total size of all chunks that were added before it. */
   readonly position: number;
@@ -30,12 +31,15 @@ export interface TailChunk {
 
 export interface TailSlice {
   readonly held: TailChunk;
+  /** A caller that retains it can still use it after the eviction of `held`. */
+  readonly chunk: Chunk;
   readonly start: number;
   readonly end: number;
 }
 
 export class TailCache {
   readonly #options: TailCacheOptions;
+  readonly #emptyChunk = new Chunk(new Uint8Array(0), () => undefined);
   #queue: TailChunk[] = [];
   #head = 0;
   #bytes = 0;
@@ -75,7 +79,7 @@ export class TailCache {
     const start = held.chunk.used;
     held.chunk.bytes.set(bytes, start);
     held.chunk.used = start + bytes.length;
-    return { held, start, end: start + bytes.length };
+    return { held, chunk: held.chunk, start, end: start + bytes.length };
   }
 
   #keep(bytes: Uint8Array, owner: Chunk): TailSlice {
@@ -86,7 +90,7 @@ export class TailCache {
       this.#lastKept = held;
     }
     const start = bytes.byteOffset - owner.bytes.byteOffset;
-    return { held, start, end: start + bytes.length };
+    return { held, chunk: held.chunk, start, end: start + bytes.length };
   }
 
   #room(count: number): TailChunk {
@@ -145,6 +149,7 @@ export class TailCache {
     if (oldest === this.#open) this.#open = undefined;
     if (oldest === this.#lastKept) this.#lastKept = undefined;
     oldest.chunk.release();
+    oldest.chunk = this.#emptyChunk;
   }
 }
 
@@ -188,7 +193,7 @@ export class TailRanges {
     }
   }
 
-  /** Forgets stale ranges. Their references would keep evicted chunks from the garbage collector. */
+  /** Frees the memory of stale ranges, which `add` and `find` do only in portions. */
   trim(): void {
     this.#dropStale();
     if (this.#head === 0) return;
