@@ -168,8 +168,10 @@ scenario(
     await client.write(2, 'checkpointed');
     await cluster.stop(2);
     await cluster.start([2]);
+    await cluster.until(() => cluster.partition(orders, 2).leader === 2);
     const batches = 40;
-    for (let count = 0; count < batches; count++) await client.write(2, 'x'.repeat(550_000));
+    for (let offset = 1; offset <= batches; offset++)
+      assert.equal(await client.write(2, 'x'.repeat(550_000)), offset);
     const { logPath } = cluster.log(2).active;
     cluster.cutPower(2);
     const restoredBytes = (): number => cluster.machine(2).disk.readFile(logPath).length;
