@@ -21,6 +21,8 @@ const backgroundSyncs = 1;
 /** The same once the write-ahead log is so full that producers would soon wait for the checkpoint. */
 const hurriedSyncs = 8;
 const hurryShare = 0.4;
+/** A checkpoint of at most this many logs is short, also if none of them waits for the disk. */
+const fewLogsMax = 64;
 
 /** One log gets at most this share of `tailBytesMax`. */
 const tailShareMax = 1 / 16;
@@ -115,6 +117,7 @@ export class Checkpointer {
     const tailBytesMax = store.isClosed ? 0 : this.tailBytesMax * share;
     let syncsMax = syncsInFlight;
     const sync = async (stored: StoredPartition): Promise<void> => {
+      const isIdle = stored.synced?.point.offset === stored.log.writtenOffset;
       try {
         if (!stored.log.closed) await syncLog(store, stored, tailBytesMax);
       } catch (error) {
@@ -123,8 +126,9 @@ export class Checkpointer {
         throw error;
       }
       if (this.#store.wal.usage().share > hurryShare) syncsMax = Math.max(syncsInFlight, hurriedSyncs);
-      // A log without a folder does not wait for the disk.
-      if (!stored.log.hasFolder && budget.isSpent()) await budget.nextSlice();
+      // A log without a folder does not wait for the disk. Neither does one that only has a new leader epoch.
+      const mayPause = !stored.log.hasFolder || (isIdle && logs.length > fewLogsMax);
+      if (mayPause && budget.isSpent()) await budget.nextSlice();
     };
     await processInParallel(logs, () => syncsMax, sync);
   }

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
-import { newTopic, partitionOf } from '../../sim/crash/store-fixture.ts';
+import { newTopic, partitionOf, settle } from '../../sim/crash/store-fixture.ts';
 import { Follower } from '../../sim/log/follower.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import { type DiskTraffic, watchTraffic } from './disk-traffic.ts';
@@ -105,4 +105,28 @@ level('the largest step of a whole checkpoint does not follow the logs', 25, asy
   const traffic = watchTraffic(follower.disk, /checkpoint/);
   await follower.checkpoint();
   return traffic.largestWriteBytes;
+});
+
+test('a checkpoint pauses between many logs that only have a new leader epoch', async (context) => {
+  const follower = await logOf(0, 1 << 30);
+  const { store } = follower.life.opened;
+  const logs = Array.from({ length: 80 }, (_, index) =>
+    partitionOf(follower.life, newTopic(follower.prng, `idle${index}`, 'durable')),
+  );
+  for (const stored of logs) store.append(stored, batchOfBytes(100), undefined, 0 as LeaderEpoch);
+  store.endOfTurn();
+  await settle();
+  await follower.checkpoint();
+  for (const stored of logs) {
+    stored.log.epochsDirty = true;
+    stored.checkpointDue = true;
+  }
+  const unwrittenAtPauses = new Set<number>();
+  context.mock.method(store.context.budget, 'isSpent', () => true);
+  context.mock.method(store.context.budget, 'nextSlice', () => {
+    unwrittenAtPauses.add(logs.filter(({ log }) => log.epochsDirty).length);
+    return Promise.resolve();
+  });
+  await follower.checkpoint();
+  assert.equal(unwrittenAtPauses.size, logs.length);
 });
