@@ -29,7 +29,7 @@ import {
 import { firstEndingAfter } from '../../bucket/rules/points/file-list.ts';
 
 export interface SaverContext {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'timers'>;
   readonly tiered: TieredStorage;
   readonly store: PointStore;
   readonly pool: ChunkPool;

@@ -33,6 +33,8 @@ interface SaveJob {
 const answerMsMax = 1_000;
 /** A response ends with the result that reaches this size. The next request gets the others. */
 const answerBytes = 1 << 20;
+/** Further jobs begin in slices of the budget. */
+const jobsAtOnceMax = 128;
 /** These errors are reported to the controller as the problem of one partition. Any other error is a bug. */
 const operatingErrors = [SaveError, ObjectStoreError, DiskError, CorruptLogError, ProtocolError];
 
@@ -95,10 +97,13 @@ export class SaveJobs {
     pointId: string,
     { topicId, index, previous }: SavePartitionsRequestPartition,
   ): Promise<Uint8Array> {
+    const jobs = this.#jobs;
+    // The bytes of a request are views of a receive buffer.
+    const outline = previous && new Uint8Array(previous);
+    if (jobs.size >= jobsAtOnceMax) await this.#context.ports.timers.budget.nextSlice();
     const topic = this.#replicas.storedTopic(topicId);
     const leader = topic?.replicas[index]?.leader;
     if (topic === undefined || leader === undefined) throw new SaveError('its leader does not serve it');
-    const jobs = this.#jobs;
     // A new point or round replaces the map of jobs. This job notices that through `isWanted`, and stops.
     const isWanted = (): boolean => this.#jobs === jobs;
     const order = {
@@ -106,7 +111,7 @@ export class SaveJobs {
       leader,
       pointId,
       isWanted,
-      previous: previous === null ? undefined : decodeSaved(previous),
+      previous: outline === null ? undefined : decodeSaved(outline),
     };
     const saved = await new PartitionSaver(this.#context, order).save();
     const files = await this.#context.store.inSlices(PointFileList.from(saved.files));
