@@ -114,6 +114,9 @@ const cells = (['restore', 'point'] as const).flatMap((work) =>
   kinds.map((kind) => ({ ...kind, work, key: `copies-${work}-${kind.name}` })),
 );
 
+const limit =
+  'the wall times are from an overloaded machine (a load of about 15 on two cores), so only the CPU times describe the broker. The full size was not profiled, but two smaller ones were: 50 partitions with 2,000 copies each, and 1,000 with 14. The longest turns follow the partitions. After the restore, the broker builds its parts, loads all replicas and registers in one turn (about 180 ms). A late import of source files, which the bundle does not have, once took as long. Beside the point, a checkpoint wrote the leader epochs of all idle logs in one turn (433 ms), and all saves began in one turn (81 ms). These two now run in slices, but the full size has not run again. Turns of up to 100 ms remain while the new leaders list their objects, 16 at a time. A full collection and the parsing of a listing in the same turn take 50 to 80 ms.';
+
 export const manyCopies: Experiment = {
   name: '2 million copies in a bucket',
   how: 'one broker restores 1,000 partitions with 2,000 generated copies each, takes a restore point, and looks for unused copies. It runs from the source, with the heap of a memory limit of 1 GiB. A stand-in for S3 serves the listings and the points. Each copy has one record, and its download is computed in the broker',
@@ -128,6 +131,7 @@ export const manyCopies: Experiment = {
       unit,
       metric: `${work}: ${metric}`,
       oursOnly: true,
+      limit,
       target: { ratio: 'at most', value: Infinity, absoluteAtMost },
     }),
   ),
