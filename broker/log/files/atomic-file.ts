@@ -20,7 +20,7 @@ export function replaceFile(disk: Disk, path: string, content: string | Uint8Arr
 export async function replaceFileBy(
   disk: Disk,
   path: string,
-  fill: (file: DiskFile) => Promise<void> | undefined,
+  fill: (file: DiskFile) => Promise<void> | void,
 ): Promise<void> {
   const temporaryPath = `${path}.tmp`;
   const file = disk.open(temporaryPath, 'create');

@@ -129,7 +129,7 @@ longScenario(
     bucket.generated.delete(keyAt(fixture, prefix, count / 2));
     bucket.latencyMs = 2_000;
     await restartLeader(fixture);
-    const { storage, tiered } = cluster.broker(3);
+    const { tiered } = cluster.broker(3);
     const order = {
       ...managerOf(fixture).place,
       pointId: 'point',
@@ -137,7 +137,7 @@ longScenario(
       isWanted: () => true,
     };
     // All records are in objects, so a save writes no point file.
-    const context: Partial<SaverContext> = { ports: storage.store.context, tiered: tiered! };
+    const context: Partial<SaverContext> = { ports: cluster.machine(3).ports, tiered: tiered! };
     const save = (): Promise<string> =>
       new PartitionSaver(context as SaverContext, order).save().then(() => 'saved', String);
     const withoutLocalRecords = save();
