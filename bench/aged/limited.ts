@@ -37,12 +37,14 @@ async function viewTimelines(target: AgedTarget): Promise<number> {
 }
 
 const row = 131;
+const cause =
+  'a profile with 3,000 replicas and fewer segments shows two long turns. A start loads all replicas and registers in one turn (273 ms of CPU time). The first request for metrics, which this row sends during the writes, loads the HTTP server (117 ms). The other turns of readers, writes and checkpoints took at most 40 ms there. The full size is not profiled, so a part of its longest turns is unexplained. The start after the kill also reads the write-ahead log and the tails of 3,000 logs; it is not profiled either.';
 const memory = (key: string, metric: string): Measure =>
   ownMeasure({ key, row, metric: `peak memory ${metric}`, unit: 'MiB' }, 400);
 const turn = (key: string, metric: string): Measure =>
-  ownMeasure({ key, row, metric: `longest turn: ${metric}`, unit: 'ms' }, 50);
+  ownMeasure({ key, row, metric: `longest turn: ${metric}`, unit: 'ms', limit: cause }, 50);
 const start = (key: string, metric: string): Measure =>
-  ownMeasure({ key, row, metric: `start to first write, ${metric}`, unit: 'ms' }, 10_000);
+  ownMeasure({ key, row, metric: `start to first write, ${metric}`, unit: 'ms', limit: cause }, 10_000);
 
 export const agedLimited: Experiment = {
   name: '8 TB with 512 MiB',
