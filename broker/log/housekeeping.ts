@@ -4,7 +4,6 @@
 import type { Offset } from '../../common/base/brand.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import type { Checkpointer } from './checkpointer.ts';
-import { CorruptLogError } from './corrupt-log.ts';
 import { expireProducers } from './producers/producer-expiry.ts';
 import { securedEnd } from './producers/snapshot-rules.ts';
 import type { LogStore } from './log-store.ts';
@@ -13,6 +12,7 @@ import { expiredSegments, type RetentionFacts } from './retention.ts';
 import { sealedSegments } from './segment/sealed-segments.ts';
 import type { Segment } from './segment/segment.ts';
 import { boundFirstTimestamp, retentionTime } from './segment/segment-age.ts';
+import { SegmentTimes } from './segment-times.ts';
 import type { StoredPartition } from './stored-partition.ts';
 
 export interface HousekeepingLimits {
@@ -52,11 +52,11 @@ export class Housekeeping {
   readonly #store: LogStore;
   readonly #checkpointer: Checkpointer;
   readonly #limits: HousekeepingLimits;
+  readonly #times: SegmentTimes;
   #checkpointedBytes = 0;
   #checkpointedAt = 0;
   #testedAt = 0;
   #spareReads = spareReadsMax;
-  #isLearning = false;
   #isStopped = false;
   /** Logs whose expired segments wait for a checkpoint, with the offset up to which they may be deleted. */
   readonly #retentionDue = new Map<StoredPartition, Permit>();
@@ -67,6 +67,7 @@ export class Housekeeping {
     this.#store = store;
     this.#checkpointer = checkpointer;
     this.#limits = limits;
+    this.#times = new SegmentTimes(store, () => this.#isStopped);
   }
 
   /** Runs a checkpoint when its interval is over, or enough was written since the last one. If it fails, the disk is already offline. */
@@ -246,42 +247,8 @@ export class Housekeeping {
       // The announcement of an expiry by size has the time too.
       dueCount ??= expiredSegments({ ...factsOf(log, log.logEndOffset), highWatermark: Infinity }, now);
       const isNeeded = index < dueCount || mayExpireAfter(log, segments[index - 1], now);
-      if (!isNeeded && this.#spareReads-- <= 0) return void this.#learnAllTimes();
-      await this.#learnTime(log, segment);
-    }
-  }
-
-  /** Reads one sealed segment at a time. Nothing waits for it: closed indexes end their scan. */
-  async #learnAllTimes(): Promise<void> {
-    if (this.#isLearning) return;
-    this.#isLearning = true;
-    const { budget } = this.#store.context;
-    try {
-      for (const { log } of this.#store.partitions())
-        for (const segment of log.segments.slice(0, -1)) {
-          if (segment.knownMaxTimestamp !== undefined) continue;
-          if (budget.isSpent()) await budget.nextSlice();
-          if (this.#isStopped) return;
-          if (!log.closed) await this.#learnTime(log, segment);
-        }
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      if (!this.#isStopped) this.#store.onWriteFailure(error);
-    } finally {
-      this.#isLearning = false;
-    }
-  }
-
-  async #learnTime(log: PartitionLog, segment: Segment): Promise<void> {
-    try {
-      await segment.indexes.complete();
-      // Thousands of old segments must not push the active ones out of the pool.
-      if (segment.sealed && !segment.removed) log.context.files.drop(segment.logPath);
-    } catch (error) {
-      // Its timestamps stay unknown, so it is kept, and the disk stays online.
-      if (!(error instanceof CorruptLogError)) throw error;
-      if (log.quarantine(error))
-        this.#store.context.logger.error('log is damaged', { log: log.name, reason: error.message });
+      if (!isNeeded && this.#spareReads-- <= 0) return void this.#times.learnAll();
+      await this.#times.learn(log, segment);
     }
   }
 
