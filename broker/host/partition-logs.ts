@@ -90,11 +90,13 @@ function knownPartitions(image: MetadataImage, configs: ConfigCache): OpenStoreO
 export async function openPartitionLogs(options: PartitionLogsOptions): Promise<PartitionLogs> {
   const { ports, directory, image, configs, removed, onWalFailure } = options;
   const { disk, crc32c, clock, random, logger } = ports;
+  // A failover fills the tail cache and the pool together, just when the broker needs memory for its new leaders.
+  const cacheBytesMax = Math.floor((ports.memoryBytesMax ?? Infinity) / 32);
   const pool = new ChunkPool({
     chunkBytesMin: limits.poolChunkBytesMin,
     // An upload returns the memory of a whole object at once, and the next one needs it again.
     freeBytesMax:
-      limits.poolFreeBytesMax +
+      Math.min(limits.poolFreeBytesMax, cacheBytesMax) +
       (ports.bucket === undefined ? 0 : bucketLimitsWithin(ports.memoryBytesMax).objectBytesMax),
   });
   const walFolder = `${directory}/wal`;
@@ -116,7 +118,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   });
   const tail = new TailCache({
     pool,
-    bytesMax: limits.tailBytesMax,
+    bytesMax: Math.min(limits.tailBytesMax, Math.max(limits.tailSmallBytesMax, cacheBytesMax)),
     smallBytesMax: limits.tailSmallBytesMax,
     copyBytesMax: limits.tailCopyBytesMax,
     appendChunkBytes: limits.tailAppendChunkBytes,

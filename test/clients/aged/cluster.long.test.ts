@@ -30,6 +30,8 @@ const bytes = 1e9 * Number(process.env['AGED_GB'] ?? minutes / 3);
 const shape = shareOfFull(Number(process.env['AGED_SHARE'] ?? 1));
 const sampleMs = Math.max(5_000, durationMs / 240);
 const settings = { 'log.retention.check.interval.ms': String(Math.round(2 * sampleMs)) };
+/** Long enough for the others to take all leaderships, and for the clients to send what has piled up. */
+const frozenMs = 30_000;
 const waitMsMax = 5 * patienceMs;
 const skip = skipWithoutMemoryLimit || (await skipWithout('go', 'kcat'));
 
@@ -110,6 +112,18 @@ class AgedRun {
     }
   }
 
+  /** A failover needs the most memory, so it also comes when the brokers have run for longest. */
+  async failOver(): Promise<void> {
+    const { id, peer } = this.#brokers[0]!;
+    say(`freeze of broker ${id}`);
+    process.kill(peer.pid!, 'SIGSTOP');
+    await sleep(frozenMs);
+    process.kill(peer.pid!, 'SIGCONT');
+    await this.#status(false);
+    await untilInSync(this.#cluster);
+    for (const broker of this.#brokers) await this.#sample(broker);
+  }
+
   async untilAllIsRead(): Promise<void> {
     for (const deadline = this.#nowMs + waitMsMax; ; await sleep(3_000)) {
       const { unacked, unread, lastError } = await this.#status(true);
@@ -188,6 +202,7 @@ test('three aged brokers with 512 MiB lose no record, and their memory and descr
     const { signal } = owned.adopt(new AbortController(), (controller) => controller.abort());
     const run = new AgedRun(cluster, brokers, ledger, signal);
     await Promise.all([run.watch(), run.disturb()]);
+    await run.failOver();
     await run.untilAllIsRead();
     await untilInSync(cluster);
     say('the groups have read all acknowledged records');
