@@ -81,12 +81,17 @@ function describeVerb(): Command {
 }
 
 function alterVerb(): Command {
-  return verb('alter', 'change the number of partitions of a topic, set or reset its configuration')
+  return verb('alter', 'change the partitions, the replication factor or the configuration of a topic')
     .argument('<name>', 'name of the topic')
     .option(
       '-p, --partitions <count>',
       'new number of partitions: more, or a divisor; the old number undoes a fold',
       parseInteger({ min: 1, max: partitionsMax }),
+    )
+    .option(
+      '-r, --replication-factor <count>',
+      'new number of replicas of each partition; the cluster copies the records',
+      parseInteger({ min: 1, max: replicationFactorMax }),
     )
     .option('-c, --config <key=value>', 'configuration to set, repeatable', collectSettings)
     .option('--delete-config <key>', 'configuration to reset to its default, repeatable', collect)

@@ -5,23 +5,30 @@ import { UsageError } from '../terminal/failure.ts';
 import type { OutputForm } from '../terminal/render.ts';
 import { type Outcome, report } from '../terminal/outcome.ts';
 import { changePartitions, type PartitionOptions } from './partition-change.ts';
+import { replicationText, withReplicationFactor } from './replication-change.ts';
 
 export interface AlterOptions extends PartitionOptions {
   readonly partitions?: number;
+  readonly replicationFactor?: number;
   readonly deleteConfig?: readonly string[];
   readonly output: OutputForm;
 }
 
 export async function alterCommand(cluster: Cluster, name: string, options: AlterOptions): Promise<void> {
-  const { partitions, dryRun, config = new Map<string, string>(), deleteConfig = [] } = options;
+  const { partitions, replicationFactor, dryRun, deleteConfig = [] } = options;
+  const config = withReplicationFactor(options, replicationFactor);
   if (partitions === undefined && config.size === 0 && deleteConfig.length === 0) {
-    throw new UsageError('nothing to alter; give --partitions, --config or --delete-config');
+    throw new UsageError(
+      'nothing to alter; give --partitions, --replication-factor, --config or --delete-config',
+    );
   }
   if (partitions === undefined && (options.drainUntil !== undefined || options.approve !== undefined))
     throw new UsageError('--drain-until and --approve need --partitions');
   const both = deleteConfig.find((key) => config.has(key));
   if (both !== undefined)
     throw new UsageError(`${both} is in --config and in --delete-config; remove one of them`);
+  const replication =
+    replicationFactor === undefined ? '' : await replicationText(cluster, name, replicationFactor);
   // Change the configuration first. If that fails, nothing has changed. The plan of a fold depends on it.
   if (config.size > 0 || deleteConfig.length > 0) {
     await alterTopicConfigs(cluster, name, { set: config, remove: deleteConfig }, { validateOnly: dryRun });
@@ -30,7 +37,7 @@ export async function alterCommand(cluster: Cluster, name: string, options: Alte
     partitions === undefined ? undefined : await changePartitions(cluster, name, partitions, options);
   const outcome: Outcome = {
     name,
-    text: `${details?.text ?? ''}${dryRun ? 'Would alter' : 'Altered'} topic ${name}.`,
+    text: `${details?.text ?? ''}${dryRun ? 'Would alter' : 'Altered'} topic ${name}.${dryRun ? '' : replication}`,
     value: { altered: !dryRun, ...details?.value },
   };
   await report(options.output, [outcome], []);
