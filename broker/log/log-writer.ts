@@ -7,13 +7,13 @@
 //
 // Large runs are not copied in step 2. Their segments are synced after it (wal-bypass.ts).
 //
-// If the write of a log fails, its batches of this turn are rolled back. Other logs are not affected.
+// If the write of a log fails, its batches of this turn are rolled back (rollbacks.ts). Other logs are not affected.
 
-import type { Offset } from '../../common/base/brand.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import { DirtyLogs } from './dirty-logs.ts';
 import { type DiskHealth, noSpaceForRecords, noSpaceForWal } from './disk-health.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
+import { Rollbacks } from './rollbacks.ts';
 import type { StoredPartition, WritePath } from './stored-partition.ts';
 import type { WalBypass } from './wal-bypass.ts';
 import { WalOverflowError, type WriteAheadLog } from './wal/write-ahead-log.ts';
@@ -31,15 +31,17 @@ export class LogWriter {
   readonly #store: WrittenStore;
   readonly #wal: WriteAheadLog;
   readonly #health: DiskHealth;
+  readonly #rollbacks: Rollbacks;
   readonly dirty: DirtyLogs = new DirtyLogs();
   durableBytes = 0;
-  /** The logs of this turn whose batches would take the last space of the disk. */
+  /** The logs of this turn whose batches would take the last space of the disk, or come too soon after a rollback. */
   readonly #refused = new Set<StoredPartition>();
 
   constructor(store: WrittenStore, health: DiskHealth) {
     this.#store = store;
     this.#wal = store.wal;
     this.#health = health;
+    this.#rollbacks = new Rollbacks(store.wal, health);
   }
 
   /** Returns false if logs still wait, because more than `newFoldersMax` of them need a folder. */
@@ -67,7 +69,7 @@ export class LogWriter {
   #logAhead(stored: StoredPartition): WritePath {
     const { acksAfter, log, walClient } = stored;
     stored.cover.noteEpoch();
-    if (!this.#health.margin.admits(log)) {
+    if (!this.#rollbacks.admitsWrite(stored) || !this.#health.margin.admits(log)) {
       this.#refused.add(stored);
       return 'none';
     }
@@ -89,6 +91,7 @@ export class LogWriter {
   #write(stored: StoredPartition): void {
     const { log } = stored;
     const before = log.writtenOffset;
+    let triedWrite = false;
     try {
       if (this.#refused.delete(stored)) throw noSpaceForRecords(log.directory);
       this.#health.requireWritable(log.directory);
@@ -96,6 +99,7 @@ export class LogWriter {
       if (stored.acksAfter === 'wal' && stored.path === 'none')
         throw new WalOverflowError('too many bytes wait for the disk');
       ensureFolder(this.#store.context, log);
+      triedWrite = true;
       log.write();
       if (stored.path === 'bypass') this.#store.bypass.add(stored);
       stored.checkpointDue = true;
@@ -106,20 +110,11 @@ export class LogWriter {
       if (error instanceof DiskError) this.#health.onWriteFailure(error);
       else if (this.#wal.isStalled) this.#health.onWriteFailure(noSpaceForWal(this.#store.context.directory));
       if (error instanceof DiskError) stored.cover.onFailedWrite();
-      if (stored.path !== 'none') this.#truncateLogged(stored, before);
+      if (stored.path !== 'none') this.#rollbacks.logTruncation(stored);
+      else if (triedWrite) this.#rollbacks.syncSegment(stored);
       stored.listener.onRefused(before);
     } finally {
       log.release();
     }
-  }
-
-  /**
-   * The write to the segment failed, but the write-ahead group or the device may have the batches. A truncation entry makes sure
-   * that they are neither acknowledged nor recovered.
-   */
-  #truncateLogged(stored: StoredPartition, end: Offset): void {
-    if (this.#health.state === 'offline') return;
-    this.#wal.truncate(stored.walClient!, end);
-    this.#wal.commit();
   }
 }

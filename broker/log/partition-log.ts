@@ -385,7 +385,7 @@ export class PartitionLog {
     active.sealed = false;
     // If the files cannot be changed now, the next append overwrites the extra bytes. A roll or a recovery truncates the rest.
     try {
-      for (const segment of rolled) segment.markDeleted();
+      for (const segment of rolled) segment.discard();
       if (active.size !== mark.size) active.truncate(mark.size, mark.nextOffset);
       else if (mark.triedWrite) active.undoAppend(mark.size);
     } catch (error) {

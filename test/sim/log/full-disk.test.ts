@@ -18,6 +18,7 @@ import {
   type Life,
   newTopic,
   partitionOf,
+  readAll,
   settle,
   type Topic,
   Topics,
@@ -254,3 +255,47 @@ test('the margin takes the marker that ends a mirror, but no record behind it', 
   await settle(12);
   assert.deepEqual([opened.store.state, stored.durableOffset], ['full', 1]);
 });
+
+for (const kind of ['durable', 'replicated'] as const)
+  test(`a refused batch never returns in the place of one that followers could read: ${kind}`, async () => {
+    let compared = 0;
+    for (let seed = 0; seed < 30; seed++) {
+      const fixture = await start(new Prng(seed), [kind === 'durable' ? 'a' : 'A']);
+      const { life, prng, topics } = fixture;
+      const { store } = life.opened;
+      const stored = fixture.stored[0]!;
+      // The first refused batch is written whole, because the second one begins a segment.
+      stored.configure({ ...stored.log.config, segmentBytes: 2500 });
+      const writeAtOnce = (count: number): void => {
+        for (let done = 0; done < count; done++) {
+          const value = prng.fill(new Uint8Array(1000));
+          const bytes = encodeBatch([{ offset: 0, timestamp: 1, key: null, value, headers: [] }]);
+          setBatchCrc(bytes, 0, crc32c(bytes, 21, bytes.length));
+          store.append(stored, bytes, undefined, 0 as LeaderEpoch);
+        }
+        store.endOfTurn();
+      };
+      await write(fixture);
+      await life.housekeeping.checkpoint();
+      life.disk.faults.writeBack = 1;
+      life.disk.capacityBytes = life.disk.usedBytes + 1500;
+      writeAtOnce(2);
+      assert.equal(stored.log.writtenOffset, 1);
+      life.disk.faults.writeBack = 0;
+      life.disk.capacityBytes = Infinity;
+      for (let turn = 0; turn < 500 && stored.log.writtenOffset === 1; turn++) {
+        writeAtOnce(1);
+        for (let step = 0; step <= seed % 4; step++) await Promise.resolve();
+      }
+      const readable = readAll(stored.log);
+      assert.equal(readable.length, 2, `seed ${seed}: the log accepts records again`);
+      const next = await boot(life.disk.survivor(prng), topics, prng);
+      const recovered = readAll(partitionOf(next, [...topics.values()][0]!).log);
+      assert.ok(
+        recovered.every((batch, at) => at < 2 && Buffer.compare(batch, readable[at]!) === 0),
+        `seed ${seed}`,
+      );
+      compared += recovered.length - 1;
+    }
+    assert.ok(compared > 0);
+  });
