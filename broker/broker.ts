@@ -227,8 +227,8 @@ export class Broker {
   async #start(): Promise<void> {
     const { loaded, ports } = this.#context;
     for (const part of this.#parts) part.start?.();
-    this.replicas.subscribeToLateLeaders(({ name }) => {
-      for (const part of this.#parts) part.onLateLeader?.(name);
+    this.replicas.subscribeToLateLeaders(({ name }, partition) => {
+      for (const part of this.#parts) part.onLateLeader?.(name, partition);
     });
     this.metadata.subscribe((_, delta) => this.#onMetadata(delta));
     this.cluster.metadata.release();

@@ -12,9 +12,9 @@ export function onEachNewLeader(
 ): Pick<Part, 'start' | 'onMetadata' | 'onLateLeader'> {
   const seen = new WeakSet<PartitionLeader>();
 
-  const inspect = (topic: HostedTopic | undefined): void => {
+  const inspect = (topic: HostedTopic | undefined, partition?: number): void => {
     if (topic === undefined || isInternalTopic(topic.name)) return;
-    for (const replica of topic.replicas) {
+    for (const replica of partition === undefined ? topic.replicas : [topic.replicas[partition]]) {
       const leader = replica?.leader;
       if (leader === undefined || seen.has(leader)) continue;
       seen.add(leader);
@@ -33,6 +33,6 @@ export function onEachNewLeader(
       if (brokers.changed.size > 0) inspectAll();
       else for (const { after } of topics.changed.values()) inspect(replicas.visibleTopicById(after.id));
     },
-    onLateLeader: (name) => inspect(replicas.visibleTopicByName(name)),
+    onLateLeader: (name, partition) => inspect(replicas.visibleTopicByName(name), partition),
   };
 }

@@ -44,7 +44,7 @@ export interface Part {
   /** Follows each `onMetadata` in the same turn, also if no configuration has changed. New topics and roles exist by then. */
   onConfigs?(changes: ConfigChanges): void;
   /** This broker leads a partition of the topic later than the metadata said, because its replica was not ready. */
-  onLateLeader?(topic: string): void;
+  onLateLeader?(topic: string, partition: number): void;
 
   /** The broker is about to stop, but still leads its partitions. It is not called after a start that has failed. Never rejects. */
   beforeLeaving?(): Promise<void>;

@@ -89,7 +89,7 @@ export class ReplicaManager {
   readonly #leaving = new Set<string>();
   /** Creates and drops logs. */
   readonly #logChanges: SlicedWork;
-  readonly #lateLeaderListeners: ((topic: HostedTopic) => void)[] = [];
+  readonly #lateLeaderListeners: ((topic: HostedTopic, partition: number) => void)[] = [];
   readonly #followedStartListeners: ((stored: StoredPartition) => void)[] = [];
   #rules = plainRules;
 
@@ -126,7 +126,7 @@ export class ReplicaManager {
   }
 
   /** Calls `listener` when this broker may have become the leader of a partition some time after the metadata said so. */
-  subscribeToLateLeaders(listener: (topic: HostedTopic) => void): void {
+  subscribeToLateLeaders(listener: (topic: HostedTopic, partition: number) => void): void {
     this.#lateLeaderListeners.push(listener);
   }
 
@@ -135,8 +135,8 @@ export class ReplicaManager {
     this.#followedStartListeners.push(listener);
   }
 
-  #onLateLeader(topic: HostedTopic): void {
-    for (const listener of this.#lateLeaderListeners) listener(topic);
+  #onLateLeader(topic: HostedTopic, partition: number): void {
+    for (const listener of this.#lateLeaderListeners) listener(topic, partition);
   }
 
   /** Undefined without a bucket. */
@@ -383,7 +383,7 @@ export class ReplicaManager {
     if (!this.#belongsHere(topic, index) || this.#leaving.has(`${topic.id}/${index}`)) return;
     topic.replicas[index] = this.#newReplica(topic, index);
     this.#applyPartition(topic, index);
-    if (isLate) this.#onLateLeader(topic);
+    if (isLate) this.#onLateLeader(topic, index);
   }
 
   #newReplica(topic: HostedTopic, index: number): Replica {
@@ -394,7 +394,7 @@ export class ReplicaManager {
     const replica: Replica = new Replica(stored, highWatermark, () => {
       if (topic.replicas[index] !== replica) return;
       this.#applyRole(topic, index);
-      this.#onLateLeader(topic);
+      this.#onLateLeader(topic, index);
     });
     replica.followedStartReason = () => this.#rules.followedStartReason(topic.image, index);
     replica.firstOffset = () => this.#rules.firstOffset(topic.image, index);
@@ -427,7 +427,7 @@ export class ReplicaManager {
     if (this.#byId.get(topic.id) !== topic || topic.replicas[index] !== undefined) return;
     if (index >= topic.image.partitions.length) return;
     this.#applyPartition(topic, index);
-    this.#onLateLeader(topic);
+    this.#onLateLeader(topic, index);
   }
 
   /**

@@ -8,7 +8,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
   {
     name: 'a partition that is added after a restore begins with the leader epoch of the lost one',
     file: 'broker/core/controller/topics/partition-growth.ts',
-    find: 'Math.max(afterFold, firstUnusedEpoch(view.image, topic.id, before + index))',
+    find: 'Math.max(afterFold, firstUnusedEpoch(before + index))',
     replace: 'afterFold',
     expects: /two processes lead/,
     words: ['tiered', 'add partitions', 'restore an older point'],

@@ -9,7 +9,7 @@ import { recordOfPartition, targetReplicas } from '../../metadata/partition-imag
 import type { TopicImage } from '../../metadata/topics.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
-import { firstUnusedEpoch } from '../../metadata/feature-records/restore-state.ts';
+import { firstUnusedEpochs } from '../../metadata/feature-records/restore-state.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { partitionsPerRequestMax } from '../../config/new-partitions.ts';
@@ -110,12 +110,13 @@ function grow(
   if ('errorCode' in last) return last;
   const noRoom = room.take(topic.name, partitions);
   if (noRoom !== undefined) return noRoom;
+  const firstUnusedEpoch = firstUnusedEpochs(view.image, topic.id);
   const records = partitions.map((partition, index): MetadataRecord => {
     const value = recordOfPartition(topic.id, partitionId(before + index), partition);
     // A partition that a fold has removed continues after its last leader epoch.
     const afterFold = (topic.fold?.history[before + index]?.leaderEpoch ?? -1) + 1;
     // A lost cluster may have added this index after its last restore point. Its objects must not have the epochs of the new partition.
-    value.leaderEpoch = Math.max(afterFold, firstUnusedEpoch(view.image, topic.id, before + index));
+    value.leaderEpoch = Math.max(afterFold, firstUnusedEpoch(before + index));
     return { type: 'PartitionRecord', value };
   });
   return [...first, ...records, ...last];

@@ -188,13 +188,16 @@ const notedUnusedEpoch = (
  * The leader epoch with which a partition is added. A former owner of the bucket or forgotten metadata may have had this index, and its
  * objects must have lower epochs. A mirror exceeds the usual jump, so a takeover notes such partitions.
  */
-export const firstUnusedEpoch = (
+export function firstUnusedEpochs(
   image: Pick<MetadataImage, 'configs'>,
   topicId: TopicId,
-  index: number,
-): number =>
-  Math.max(generationOf(image) * leaderEpochJump, notedUnusedEpoch(image, topicId, index)) +
-  restoreStateOf(image).skips * copyEpochJump;
+): (index: number) => number {
+  const ofGeneration = generationOf(image) * leaderEpochJump;
+  const skipped = restoreStateOf(image).skips * copyEpochJump;
+  if (configValuesOf(image.configs, restoreResourceType, unusedEpochsName).size === 0)
+    return () => ofGeneration + skipped;
+  return (index) => Math.max(ofGeneration, notedUnusedEpoch(image, topicId, index)) + skipped;
+}
 
 export const unusedEpochRecord = (topicId: TopicId, index: number, epoch: number): MetadataRecord => ({
   type: 'ConfigRecord',

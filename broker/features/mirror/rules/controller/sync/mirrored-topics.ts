@@ -24,7 +24,7 @@ import {
   schemasTopicName,
 } from '../../../../../core/metadata/feature-records/schemas-topic.ts';
 import { recordOfTopic, type TopicImage, storedTopic } from '../../../../../core/metadata/topics.ts';
-import { firstUnusedEpoch } from '../../../../../core/metadata/feature-records/restore-state.ts';
+import { firstUnusedEpochs } from '../../../../../core/metadata/feature-records/restore-state.ts';
 import { hasReset } from '../../control/next-step.ts';
 import { firstMirroredEpoch } from '../../sync/first-epoch.ts';
 import {
@@ -106,7 +106,7 @@ function placePartitions(
     return Math.max(
       mirrored,
       firstLeaderEpochOf(topic, first + at),
-      firstUnusedEpoch(image, topic.id, first + at),
+      firstUnusedEpochs(image, topic.id)(first + at),
     );
   });
   if (epochs.includes(undefined)) return epochsExhausted;
