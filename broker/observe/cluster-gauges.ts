@@ -42,7 +42,10 @@ function observeReplication(sources: PartitionSources, registry: MetricRegistry)
   const countBrokers = (isFenced: boolean): number =>
     [...metadata.image().brokers.values()].filter(({ fenced }) => fenced === isFenced).length;
   observeAll(registry, [
-    [metrics.atMinIsr, () => atMinIsr(sources)],
+    [
+      metrics.atMinIsr,
+      () => spareReplicas(sources).reduce((total, [, spare]) => total + Number(spare === 0), 0),
+    ],
     [
       metrics.reassigning,
       () => countPartitions(sources, (image) => image.leader === here && isReassigning(image)),
@@ -54,6 +57,12 @@ function observeReplication(sources: PartitionSources, registry: MetricRegistry)
       () => countPartitions(sources, ({ leader, replicas }) => leader !== noLeader && leader !== replicas[0]),
     ],
   ]);
+  registry.observe(metrics.isAtMinIsr, () =>
+    spareReplicas(sources).map(([labels, spare]): MetricSample => [labels, Number(spare === 0)]),
+  );
+  registry.observe(metrics.isUnderMinIsr, () =>
+    spareReplicas(sources).map(([labels, spare]): MetricSample => [labels, Number(spare < 0)]),
+  );
   registry.observe(metrics.maxLag, () => [[['Replica'], maxLag(sources)]]);
   registry.observe(metrics.stoppingLosses, (): MetricSample[] => {
     const losses = stoppingLossesIn(sources);
@@ -66,14 +75,14 @@ function observeReplication(sources: PartitionSources, registry: MetricRegistry)
   });
 }
 
-function atMinIsr({ replicas }: PartitionSources): number {
-  let total = 0;
-  for (const { replicas: hosted, image, config } of replicas.visibleTopics())
-    for (const [index, replica] of hosted.entries()) {
-      const committed = replica?.leader?.isr.committed.length;
-      if (committed === minIsrOf(image.partitions[index]!, config.minInsyncReplicas)) total++;
+/** For each partition led here: the in-sync replicas beyond `min.insync.replicas`. Negative if it lacks some. */
+function* spareReplicas({ replicas }: PartitionSources): Generator<MetricSample> {
+  for (const { name, replicas: hosted, image, config } of replicas.visibleTopics())
+    for (const [index, partition] of image.partitions.entries()) {
+      const committed = hosted[index]?.leader?.isr.committed.length;
+      if (committed !== undefined)
+        yield [[name, String(index)], committed - minIsrOf(partition, config.minInsyncReplicas)];
     }
-  return total;
 }
 
 function maxLag({ replicas }: PartitionSources): number {

@@ -7,6 +7,8 @@ import { counter, gauge } from '../../../common/base/metric-kinds.ts';
 export const replicationMetrics: Readonly<
   Record<
     | 'atMinIsr'
+    | 'isAtMinIsr'
+    | 'isUnderMinIsr'
     | 'reassigning'
     | 'isrShrinks'
     | 'isrExpands'
@@ -21,6 +23,16 @@ export const replicationMetrics: Readonly<
   atMinIsr: gauge(
     'kafka_server_replicamanager_atminisrpartitioncount',
     'Partitions led here with exactly min.insync.replicas in-sync replicas.',
+  ),
+  isAtMinIsr: gauge(
+    'kafka_cluster_partition_atminisr',
+    '1 if a partition led here has exactly min.insync.replicas in-sync replicas.',
+    ['topic', 'partition'],
+  ),
+  isUnderMinIsr: gauge(
+    'kafka_cluster_partition_underminisr',
+    '1 if a partition led here has fewer in-sync replicas than min.insync.replicas.',
+    ['topic', 'partition'],
   ),
   reassigning: gauge(
     'kafka_server_replicamanager_reassigningpartitions',

@@ -2,50 +2,71 @@
 groups:
   - name: caudal-brokers
     rules:
-      - alert: CaudalDiskFull
-        expr: max by (namespace, pod) (caudal_disk_state{state="full"}) == 1
+      # A target is a broker if it has the label of the chart, or the job "caudal" outside Kubernetes. Any other
+      # target counts for a day after it has exported a metric of a broker.
+      - alert: CaudalBrokerDown
+        expr: >-
+          up{caudal_dev_cluster!=""} == 0 or up{job="caudal", namespace=""} == 0
+          or (up == 0 and on (namespace, job, instance) last_over_time(caudal_partitions_max[1d]))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Prometheus cannot reach the broker {{ or $labels.pod $labels.instance }}
+          description: Start the broker. If it runs, check admin.listener and the network. Its own alerts cannot fire meanwhile.
+      - alert: CaudalClusterDown
+        expr: >-
+          count by (namespace, job, caudal_dev_cluster)
+          (up{caudal_dev_cluster!=""} or up{job="caudal", namespace=""} or last_over_time(caudal_partitions_max[1d]))
+          unless on (namespace, job, caudal_dev_cluster) caudal_partitions_max
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The disk of {{ $labels.pod }} is full; the broker rejects writes
-          description: Reads, deletions and configuration changes still work. Delete data or enlarge the volume. Writes then resume automatically.
-      - alert: CaudalDiskFailed
-        expr: max by (namespace, pod) (caudal_disk_state{state="offline"}) == 1
+          summary: No broker of {{ or $labels.caudal_dev_cluster $labels.job }} reports its metrics
+          description: The cluster is down, or Prometheus cannot reach it. Its other alerts end for lack of data. Start the brokers. If you have removed the cluster, silence this alert for a day.
+      - alert: CaudalDiskFull
+        expr: max by (namespace, pod, instance) (caudal_disk_state{state="full"}) == 1
+        for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The disk of {{ $labels.pod }} has failed; the broker rejects writes until a restart
+          summary: The disk of {{ or $labels.pod $labels.instance }} is full; the broker rejects writes
+          description: Reads, deletions and configuration changes still work. Delete data or enlarge the volume. Writes then resume automatically.
+      - alert: CaudalDiskFailed
+        expr: max by (namespace, pod, instance) (caudal_disk_state{state="offline"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of {{ or $labels.pod $labels.instance }} has failed; the broker rejects writes until a restart
           description: First check the node and the volume. Then delete the pod to restart the broker.
       - alert: CaudalDiskNearlyFull
         expr: caudal_disk_free_bytes / caudal_disk_size_bytes < 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Less than 10% of the disk of {{ $labels.pod }} is free
+          summary: Less than 10% of the disk of {{ or $labels.pod $labels.instance }} is free
           description: Increase spec.storage.size of the BrokerCluster, or reduce the retention of topics.
       - alert: CaudalPartitionsNearlyFull
         expr: kafka_server_replicamanager_partitioncount / caudal_partitions_max > 0.9
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.pod }} has {{ $value | humanizePercentage }} of its maximum number of partitions'
+          summary: '{{ or $labels.pod $labels.instance }} has {{ $value | humanizePercentage }} of its maximum number of partitions'
           description: The broker rejects new partitions above max.broker.partitions. Delete topics, or increase this setting and the memory.
       - alert: CaudalCertificateExpiresSoon
         # A truststore may keep an old authority beside its successor, so only its newest certificate counts.
         expr: >-
-          min by (namespace, pod, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="keystore"}) - time() < 7 * 86400
-          or max by (namespace, pod, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="truststore"}) - time() < 7 * 86400
+          min by (namespace, pod, instance, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="keystore"}) - time() < 7 * 86400
+          or max by (namespace, pod, instance, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="truststore"}) - time() < 7 * 86400
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The {{ $labels.store }} of listener {{ $labels.listener }} on {{ $labels.pod }} expires in {{ $value | humanizeDuration }}
+          summary: The {{ $labels.store }} of listener {{ $labels.listener }} on {{ or $labels.pod $labels.instance }} expires in {{ $value | humanizeDuration }}
           description: New connections fail after that time. Replace the file; the broker reloads it without a restart. Its log reports an invalid new file.
       - alert: CaudalDamagedData
         expr: >-
-          sum by (namespace, pod) (caudal_damaged_partitions) > 0
-          or sum by (namespace, pod) (caudal_quarantined_ranges) > 0
+          sum by (namespace, pod, instance) (caudal_damaged_partitions) > 0
+          or sum by (namespace, pod, instance) (caudal_quarantined_ranges) > 0
         labels: {severity: critical}
         annotations:
-          summary: The disk of {{ $labels.pod }} has corrupt data that was durable before
+          summary: The disk of {{ or $labels.pod $labels.instance }} has corrupt data that was durable before
           description: The broker deletes nothing. Its log names the partitions. Read the runbook before you delete anything.
       - alert: CaudalPartitionsOffline
         expr: max by (namespace) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
@@ -66,22 +87,32 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} partitions of {{ $labels.pod }} have a transaction that is open for longer than any timeout'
+          summary: '{{ $value }} partitions of {{ or $labels.pod $labels.instance }} have a transaction that is open for longer than any timeout'
           description: Consumers with read_committed get no further records from them, and their lag does not show it. See the runbook.
       - alert: CaudalUnderMinIsr
         expr: kafka_server_replicamanager_underminisrpartitioncount > 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} partitions of {{ $labels.pod }} have fewer in-sync replicas than min.insync.replicas'
+          summary: '{{ $value }} partitions of {{ or $labels.pod $labels.instance }} have fewer in-sync replicas than min.insync.replicas'
           description: The broker rejects writes with acks=all to these partitions.
       - alert: CaudalUnderReplicated
         expr: kafka_server_replicamanager_underreplicatedpartitions > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} partitions of {{ $labels.pod }} have lacked an in-sync replica for 15 minutes'
+          summary: '{{ $value }} partitions of {{ or $labels.pod $labels.instance }} have lacked an in-sync replica for 15 minutes'
           description: Another failure may stop writes to them. `caudal cluster status` names the replicas. Do not restart other brokers meanwhile.
+      - alert: CaudalTopicSingleCopy
+        expr: >-
+          max by (namespace, job, caudal_dev_cluster, topic) (kafka_topic_partition_replicas == 1
+          and on (namespace, job, instance)
+          kafka_controller_kafkacontroller_activebrokercount + kafka_controller_kafkacontroller_fencedbrokercount >= 3)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The topic {{ $labels.topic }} has only one copy, so the loss of one disk would lose records
+          description: Run `caudal topic alter TOPIC --replication-factor 3`, or set spec.replicas of the Topic.
       - alert: CaudalBrokerFenced
         expr: max by (namespace) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
         for: 10m
@@ -120,28 +151,28 @@ groups:
           summary: The loss of one of {{ $value }} racks or machines would stop writes, although the brokers could avoid that
           description: The balancer has not repaired it in an hour. `caudal cluster status` names them. See "One rack or machine would stop writes" in the runbook.
       - alert: CaudalSyncSlow
-        expr: histogram_quantile(0.99, sum by (namespace, pod, le) (rate(caudal_fsync_seconds_bucket[5m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (namespace, pod, instance, le) (rate(caudal_fsync_seconds_bucket[5m]))) > 0.25
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: An fsync on the disk of {{ $labels.pod }} takes {{ $value | humanizeDuration }} (99th percentile)
+          summary: An fsync on the disk of {{ or $labels.pod $labels.instance }} takes {{ $value | humanizeDuration }} (99th percentile)
           description: Every acknowledged write waits for an fsync. Use a faster storage class, or reduce the load on the disk.
       - alert: CaudalWriteAheadFileNearlyFull
         expr: caudal_wal_used_bytes / caudal_wal_size_bytes > 0.9
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The write-ahead log of {{ $labels.pod }} is more than 90% full
+          summary: The write-ahead log of {{ or $labels.pod $labels.instance }} is more than 90% full
           description: Checkpoints are too slow to free it. When it is full, writes wait. Use a faster storage class, or reduce the load on the disk.
       - alert: CaudalEventLoopLate
-        expr: histogram_quantile(0.99, sum by (namespace, pod, le) (rate(caudal_event_loop_lag_seconds_bucket[5m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (namespace, pod, instance, le) (rate(caudal_event_loop_lag_seconds_bucket[5m]))) > 0.1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The event loop of {{ $labels.pod }} is overloaded
+          summary: The event loop of {{ or $labels.pod $labels.instance }} is overloaded
           description: caudal_request_seconds shows which requests take the time. Also check the CPU limit of the pod.
       - alert: CaudalCompactionGivenUp
-        expr: sum by (namespace, pod, topic, partition) (caudal_log_uncleanable) > 0
+        expr: sum by (namespace, pod, instance, topic, partition) (caudal_log_uncleanable) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -191,38 +222,38 @@ groups:
           summary: 'Share group {{ $labels.group }} cannot write the dead letters of {{ $labels.topic }}'
           description: Their records wait, and stop the queue when they hold all its locks. `caudal group describe` has the reason.
       - alert: CaudalRegistryNotReady
-        expr: max by (namespace, pod) (caudal_registry_state{state="ready"}) == 0
+        expr: max by (namespace, pod, instance) (caudal_registry_state{state="ready"}) == 0
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: 'The schema registry of {{ $labels.pod }} is not ready'
+          summary: 'The schema registry of {{ or $labels.pod $labels.instance }} is not ready'
           description: It takes no new schemas, and may serve only the ids that it knows. `caudal check ready` has the reason, and the runbook has the next steps.
       - alert: CaudalBucketFails
-        expr: max by (namespace, pod, reason) (caudal_remote_problem{reason!~"damaged|superseded"}) > 0
+        expr: max by (namespace, pod, instance, reason) (caudal_remote_problem{reason!~"damaged|superseded"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.pod }} cannot use its bucket ({{ $labels.reason }})'
+          summary: '{{ or $labels.pod $labels.instance }} cannot use its bucket ({{ $labels.reason }})'
           description: Old records cannot be read, and the volumes fill. The condition BucketReady has the answer of the server.
       - alert: CaudalBucketTakenOver
         expr: max by (namespace) (caudal_remote_problem{reason="superseded"}) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'Another cluster has taken the bucket of the cluster in {{ $labels.namespace }}'
+          summary: 'Another cluster has taken the bucket of the cluster{{ with $labels.namespace }} in {{ . }}{{ end }}'
           description: This cluster uploads nothing and writes no restore points. `caudal restore point --adopt-bucket` takes the bucket back, and the runbook has the next steps.
       - alert: CaudalBucketObjectDamaged
-        expr: max by (namespace, pod) (caudal_remote_damaged_objects) > 0
+        expr: max by (namespace, pod, instance) (caudal_remote_damaged_objects) > 0
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.pod }} has found missing or damaged objects in the bucket'
+          summary: '{{ or $labels.pod $labels.instance }} has found missing or damaged objects in the bucket'
           description: Consumers stop before these records. The log of the broker names the objects, and the runbook has the next steps.
       - alert: CaudalBucketUploadsBehind
-        expr: max by (namespace, pod) (caudal_remote_oldest_pending_seconds) > 3600
+        expr: max by (namespace, pod, instance) (caudal_remote_oldest_pending_seconds) > 3600
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'Records on {{ $labels.pod }} have waited for their upload for {{ $value | humanizeDuration }}'
+          summary: 'Records on {{ or $labels.pod $labels.instance }} have waited for their upload for {{ $value | humanizeDuration }}'
           description: The bucket is slower than the producers, or an open transaction holds them back. They stay on the volume meanwhile.
       - alert: CaudalRestorePointOld
         expr: time() - max by (namespace) (caudal_remote_restore_point_timestamp_seconds) > 3600 or max by (namespace) (caudal_remote_restore_point_failed_partitions) > 0

@@ -38,8 +38,9 @@ function metricsIn(expression: string): string[] {
     .filter((word) => !['or', 'and', 'unless', 'bool', 'offset'].includes(word));
 }
 
+/** Prometheus itself writes `up`. */
 const isMetric = (word: string): boolean =>
-  names.has(word) || names.has(word.replace(/_(?:bucket|sum|count)$/, ''));
+  word === 'up' || names.has(word) || names.has(word.replace(/_(?:bucket|sum|count)$/, ''));
 
 test('metric names are found in an expression', () => {
   assert.deepEqual(metricsIn('max by (pod) (a_total{b="c"}) > 0 or rate(d_bucket[5m]) / e'), [

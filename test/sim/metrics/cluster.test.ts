@@ -51,6 +51,8 @@ test('metrics tell which broker is missing, who leads the quorum, and that all i
     assert.equal(sum('server_replicamanager_leadercount'), partitions);
     assert.equal(sum('server_replicamanager_underreplicatedpartitions'), 0);
     assert.equal(sum('server_replicamanager_atminisrpartitioncount'), 0);
+    const first = '{topic="orders",partition="0"}';
+    assert.equal(sum(`cluster_partition_atminisr${first}`), 0);
 
     const dead = any.value('server_raftmetrics_current_leader')!;
     const others = scrapers.filter((_, index) => index + 1 !== dead);
@@ -60,6 +62,8 @@ test('metrics tell which broker is missing, who leads the quorum, and that all i
     await cluster.until(() => sum('server_replicamanager_underreplicatedpartitions', others) === partitions);
     assert.equal(sum('server_replicamanager_atminisrpartitioncount', others), partitions);
     assert.equal(sum('server_replicamanager_underminisrpartitioncount', others), 0);
+    assert.equal(sum(`cluster_partition_atminisr${first}`, others), 1);
+    assert.equal(sum(`cluster_partition_underminisr${first}`, others), 0);
     assert.equal(sum('server_replicamanager_isrshrinks_total', others) - shrinksBefore, partitions);
     assert.equal(sum('controller_controllerstats_uncleanleaderelections_total', others), 0);
     for (const scraper of others) {
@@ -72,5 +76,18 @@ test('metrics tell which broker is missing, who leads the quorum, and that all i
     await cluster.start([dead]);
     await cluster.until(() => sum('server_replicamanager_underreplicatedpartitions', others) === 0);
     assert.ok(sum('server_replicamanager_isrexpands_total', others) >= partitions);
+  });
+});
+
+test('the leader names a partition that has too few replicas in sync', async () => {
+  const cluster = new ClusterOfThree(seedOfRun(2));
+  await cluster.world.run(async () => {
+    await cluster.startAll();
+    await cluster.create('pair', [1, 3], { 'min.insync.replicas': '2' });
+    cluster.kill(3);
+    await cluster.until(() => cluster.partition('pair').isr.length === 1);
+    const scraper = new Scraper(cluster, 1);
+    assert.equal(scraper.value('cluster_partition_underminisr{topic="pair",partition="0"}'), 1);
+    assert.equal(scraper.value('cluster_partition_atminisr{topic="pair",partition="0"}'), 0);
   });
 });

@@ -972,12 +972,40 @@ spec:
     - name: caudal-brokers
       rules:
         -
+          alert: CaudalBrokerDown
+          annotations:
+            description: Start the broker. If it runs, check admin.listener and the network.
+              Its own alerts cannot fire meanwhile.
+            summary: Prometheus cannot reach the broker {{ or $labels.pod $labels.instance }}
+          expr: up{caudal_dev_cluster!=""} == 0 or up{job="caudal", namespace=""} == 0 or (up
+            == 0 and on (namespace, job, instance) last_over_time(caudal_partitions_max[1d]))
+          for: 5m
+          labels:
+            severity: warning
+            team: data
+        -
+          alert: CaudalClusterDown
+          annotations:
+            description: The cluster is down, or Prometheus cannot reach it. Its other alerts
+              end for lack of data. Start the brokers. If you have removed the cluster, silence
+              this alert for a day.
+            summary: No broker of {{ or $labels.caudal_dev_cluster $labels.job }} reports its
+              metrics
+          expr: count by (namespace, job, caudal_dev_cluster) (up{caudal_dev_cluster!=""} or
+            up{job="caudal", namespace=""} or last_over_time(caudal_partitions_max[1d])) unless
+            on (namespace, job, caudal_dev_cluster) caudal_partitions_max
+          for: 1m
+          labels:
+            severity: critical
+            team: data
+        -
           alert: CaudalDiskFull
           annotations:
             description: Reads, deletions and configuration changes still work. Delete data
               or enlarge the volume. Writes then resume automatically.
-            summary: The disk of {{ $labels.pod }} is full; the broker rejects writes
-          expr: max by (namespace, pod) (caudal_disk_state{state="full"}) == 1
+            summary: The disk of {{ or $labels.pod $labels.instance }} is full; the broker rejects
+              writes
+          expr: max by (namespace, pod, instance) (caudal_disk_state{state="full"}) == 1
           for: 1m
           labels:
             severity: critical
@@ -987,9 +1015,9 @@ spec:
           annotations:
             description: First check the node and the volume. Then delete the pod to restart
               the broker.
-            summary: The disk of {{ $labels.pod }} has failed; the broker rejects writes until
-              a restart
-          expr: max by (namespace, pod) (caudal_disk_state{state="offline"}) == 1
+            summary: The disk of {{ or $labels.pod $labels.instance }} has failed; the broker
+              rejects writes until a restart
+          expr: max by (namespace, pod, instance) (caudal_disk_state{state="offline"}) == 1
           labels:
             severity: critical
             team: data
@@ -998,7 +1026,7 @@ spec:
           annotations:
             description: Increase spec.storage.size of the BrokerCluster, or reduce the retention
               of topics.
-            summary: Less than 10% of the disk of {{ $labels.pod }} is free
+            summary: Less than 10% of the disk of {{ or $labels.pod $labels.instance }} is free
           expr: caudal_disk_free_bytes / caudal_disk_size_bytes < 0.1
           for: 10m
           labels:
@@ -1009,8 +1037,8 @@ spec:
           annotations:
             description: The broker rejects new partitions above max.broker.partitions. Delete
               topics, or increase this setting and the memory.
-            summary: '{{ $labels.pod }} has {{ $value | humanizePercentage }} of its maximum
-              number of partitions'
+            summary: '{{ or $labels.pod $labels.instance }} has {{ $value | humanizePercentage
+              }} of its maximum number of partitions'
           expr: kafka_server_replicamanager_partitioncount / caudal_partitions_max > 0.9
           for: 10m
           labels:
@@ -1021,10 +1049,10 @@ spec:
           annotations:
             description: New connections fail after that time. Replace the file; the broker
               reloads it without a restart. Its log reports an invalid new file.
-            summary: The {{ $labels.store }} of listener {{ $labels.listener }} on {{ $labels.pod
-              }} expires in {{ $value | humanizeDuration }}
-          expr: min by (namespace, pod, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="keystore"})
-            - time() < 7 * 86400 or max by (namespace, pod, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="truststore"})
+            summary: The {{ $labels.store }} of listener {{ $labels.listener }} on {{ or $labels.pod
+              $labels.instance }} expires in {{ $value | humanizeDuration }}
+          expr: min by (namespace, pod, instance, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="keystore"})
+            - time() < 7 * 86400 or max by (namespace, pod, instance, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="truststore"})
             - time() < 7 * 86400
           for: 15m
           labels:
@@ -1035,9 +1063,10 @@ spec:
           annotations:
             description: The broker deletes nothing. Its log names the partitions. Read the
               runbook before you delete anything.
-            summary: The disk of {{ $labels.pod }} has corrupt data that was durable before
-          expr: sum by (namespace, pod) (caudal_damaged_partitions) > 0 or sum by (namespace,
-            pod) (caudal_quarantined_ranges) > 0
+            summary: The disk of {{ or $labels.pod $labels.instance }} has corrupt data that
+              was durable before
+          expr: sum by (namespace, pod, instance) (caudal_damaged_partitions) > 0 or sum by
+            (namespace, pod, instance) (caudal_quarantined_ranges) > 0
           labels:
             severity: critical
             team: data
@@ -1070,8 +1099,8 @@ spec:
           annotations:
             description: Consumers with read_committed get no further records from them, and
               their lag does not show it. See the runbook.
-            summary: '{{ $value }} partitions of {{ $labels.pod }} have a transaction that is
-              open for longer than any timeout'
+            summary: '{{ $value }} partitions of {{ or $labels.pod $labels.instance }} have
+              a transaction that is open for longer than any timeout'
           expr: kafka_server_replicamanager_partitionswithlatetransactionscount > 0
           for: 1m
           labels:
@@ -1081,8 +1110,8 @@ spec:
           alert: CaudalUnderMinIsr
           annotations:
             description: The broker rejects writes with acks=all to these partitions.
-            summary: '{{ $value }} partitions of {{ $labels.pod }} have fewer in-sync replicas
-              than min.insync.replicas'
+            summary: '{{ $value }} partitions of {{ or $labels.pod $labels.instance }} have
+              fewer in-sync replicas than min.insync.replicas'
           expr: kafka_server_replicamanager_underminisrpartitioncount > 0
           for: 5m
           labels:
@@ -1093,9 +1122,23 @@ spec:
           annotations:
             description: Another failure may stop writes to them. `caudal cluster status` names
               the replicas. Do not restart other brokers meanwhile.
-            summary: '{{ $value }} partitions of {{ $labels.pod }} have lacked an in-sync replica
-              for 15 minutes'
+            summary: '{{ $value }} partitions of {{ or $labels.pod $labels.instance }} have
+              lacked an in-sync replica for 15 minutes'
           expr: kafka_server_replicamanager_underreplicatedpartitions > 0
+          for: 15m
+          labels:
+            severity: warning
+            team: data
+        -
+          alert: CaudalTopicSingleCopy
+          annotations:
+            description: Run `caudal topic alter TOPIC --replication-factor 3`, or set spec.replicas
+              of the Topic.
+            summary: The topic {{ $labels.topic }} has only one copy, so the loss of one disk
+              would lose records
+          expr: max by (namespace, job, caudal_dev_cluster, topic) (kafka_topic_partition_replicas
+            == 1 and on (namespace, job, instance) kafka_controller_kafkacontroller_activebrokercount
+            + kafka_controller_kafkacontroller_fencedbrokercount >= 3)
           for: 15m
           labels:
             severity: warning
@@ -1163,7 +1206,8 @@ spec:
           annotations:
             description: Checkpoints are too slow to free it. When it is full, writes wait.
               Use a faster storage class, or reduce the load on the disk.
-            summary: The write-ahead log of {{ $labels.pod }} is more than 90% full
+            summary: The write-ahead log of {{ or $labels.pod $labels.instance }} is more than
+              90% full
           expr: caudal_wal_used_bytes / caudal_wal_size_bytes > 0.9
           for: 10m
           labels:
@@ -1174,8 +1218,8 @@ spec:
           annotations:
             description: caudal_request_seconds shows which requests take the time. Also check
               the CPU limit of the pod.
-            summary: The event loop of {{ $labels.pod }} is overloaded
-          expr: histogram_quantile(0.99, sum by (namespace, pod, le) (rate(caudal_event_loop_lag_seconds_bucket[5m])))
+            summary: The event loop of {{ or $labels.pod $labels.instance }} is overloaded
+          expr: histogram_quantile(0.99, sum by (namespace, pod, instance, le) (rate(caudal_event_loop_lag_seconds_bucket[5m])))
             > 0.1
           for: 15m
           labels:
@@ -1188,7 +1232,8 @@ spec:
               the runbook.
             summary: Compaction of {{ $labels.topic }}-{{ $labels.partition }} has stopped,
               so the log grows
-          expr: sum by (namespace, pod, topic, partition) (caudal_log_uncleanable) > 0
+          expr: sum by (namespace, pod, instance, topic, partition) (caudal_log_uncleanable)
+            > 0
           for: 15m
           labels:
             severity: warning
@@ -1274,8 +1319,9 @@ spec:
           annotations:
             description: It takes no new schemas, and may serve only the ids that it knows.
               `caudal check ready` has the reason, and the runbook has the next steps.
-            summary: The schema registry of {{ $labels.pod }} is not ready
-          expr: max by (namespace, pod) (caudal_registry_state{state="ready"}) == 0
+            summary: The schema registry of {{ or $labels.pod $labels.instance }} is not ready
+          expr: max by (namespace, pod, instance) (caudal_registry_state{state="ready"}) ==
+            0
           for: 10m
           labels:
             severity: critical
@@ -1285,8 +1331,9 @@ spec:
           annotations:
             description: Old records cannot be read, and the volumes fill. The condition BucketReady
               has the answer of the server.
-            summary: '{{ $labels.pod }} cannot use its bucket ({{ $labels.reason }})'
-          expr: max by (namespace, pod, reason) (caudal_remote_problem{reason!~"damaged|superseded"})
+            summary: '{{ or $labels.pod $labels.instance }} cannot use its bucket ({{ $labels.reason
+              }})'
+          expr: max by (namespace, pod, instance, reason) (caudal_remote_problem{reason!~"damaged|superseded"})
             > 0
           for: 10m
           labels:
@@ -1298,8 +1345,8 @@ spec:
             description: This cluster uploads nothing and writes no restore points. `caudal
               restore point --adopt-bucket` takes the bucket back, and the runbook has the next
               steps.
-            summary: Another cluster has taken the bucket of the cluster in {{ $labels.namespace
-              }}
+            summary: Another cluster has taken the bucket of the cluster{{ with $labels.namespace
+              }} in {{ . }}{{ end }}
           expr: max by (namespace) (caudal_remote_problem{reason="superseded"}) > 0
           for: 1m
           labels:
@@ -1310,8 +1357,9 @@ spec:
           annotations:
             description: Consumers stop before these records. The log of the broker names the
               objects, and the runbook has the next steps.
-            summary: '{{ $labels.pod }} has found missing or damaged objects in the bucket'
-          expr: max by (namespace, pod) (caudal_remote_damaged_objects) > 0
+            summary: '{{ or $labels.pod $labels.instance }} has found missing or damaged objects
+              in the bucket'
+          expr: max by (namespace, pod, instance) (caudal_remote_damaged_objects) > 0
           labels:
             severity: critical
             team: data
@@ -1320,9 +1368,9 @@ spec:
           annotations:
             description: The bucket is slower than the producers, or an open transaction holds
               them back. They stay on the volume meanwhile.
-            summary: Records on {{ $labels.pod }} have waited for their upload for {{ $value
-              | humanizeDuration }}
-          expr: max by (namespace, pod) (caudal_remote_oldest_pending_seconds) > 3600
+            summary: Records on {{ or $labels.pod $labels.instance }} have waited for their
+              upload for {{ $value | humanizeDuration }}
+          expr: max by (namespace, pod, instance) (caudal_remote_oldest_pending_seconds) > 3600
           for: 10m
           labels:
             severity: warning

@@ -1,0 +1,117 @@
+// promtool evaluates the alerts for dead brokers, dead clusters and topics with one copy, inside and outside Kubernetes.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { parse } from 'yaml';
+
+import { assertRulesBehave } from '../../support/programs/promtool.ts';
+import { chartFolder } from './chart.ts';
+
+const file = join(chartFolder, 'files/alerts.yaml');
+const options = { timeout: 600_000 };
+
+interface AlertRule {
+  readonly alert: string;
+  readonly expr: string;
+  readonly annotations: { readonly summary: string; readonly description: string };
+}
+
+const { groups } = parse(readFileSync(file, 'utf8')) as { groups: { rules: AlertRule[] }[] };
+const rules = groups.flatMap((group) => group.rules);
+
+/** A broker that answers until `lastMinute`. `upAfterwards` is `stale` if Prometheus forgets the target. */
+const broker = (labels: string, lastMinute: number, upAfterwards = '0x60'): object[] => [
+  { series: `up{${labels}}`, values: `1x${lastMinute} ${upAfterwards}` },
+  { series: `caudal_partitions_max{${labels}}`, values: `25000x${lastMinute} stale` },
+];
+
+/** Each of `alerts` has the labels of one alert. No other alert fires. */
+const firing = (minute: number, alerts: readonly string[]): object => ({
+  expr: 'count by (alertname, instance, caudal_dev_cluster, topic) (ALERTS{alertstate="firing"})',
+  eval_time: `${minute}m`,
+  exp_samples: alerts.map((labels) => ({ labels: `{${labels}}`, value: 1 })),
+});
+
+const brokerDown = (instance: string): string => `alertname="CaudalBrokerDown",instance="${instance}"`;
+const clusterDown = 'alertname="CaudalClusterDown"';
+
+test('a dead broker and a dead cluster fire alerts, and other dead targets fire none', options, (context) =>
+  assertRulesBehave(context, file, [
+    {
+      name: 'brokers die one after the other',
+      interval: '1m',
+      input_series: [
+        ...broker('job="kafka",instance="a"', 2),
+        ...broker('job="kafka",instance="b"', 10),
+        { series: 'up{job="database",instance="c"}', values: '0x30' },
+      ],
+      promql_expr_test: [
+        firing(4, []),
+        firing(9, [brokerDown('a')]),
+        firing(30, [brokerDown('a'), brokerDown('b'), clusterDown]),
+      ],
+    },
+    {
+      name: 'the broker has never answered',
+      interval: '1m',
+      input_series: [{ series: 'up{job="caudal",instance="a"}', values: '0x10' }],
+      promql_expr_test: [firing(6, [brokerDown('a'), clusterDown])],
+    },
+    {
+      name: 'one cluster of a namespace loses its pods, and the other is scaled down',
+      interval: '1m',
+      input_series: [
+        ...broker('namespace="data",job="pods",caudal_dev_cluster="lost",instance="a"', 2, 'stale'),
+        ...broker('namespace="data",job="pods",caudal_dev_cluster="main",instance="b"', 2, 'stale'),
+        ...broker('namespace="data",job="pods",caudal_dev_cluster="main",instance="c"', 30),
+      ],
+      promql_expr_test: [firing(15, [`${clusterDown},caudal_dev_cluster="lost"`])],
+    },
+  ]),
+);
+
+test(
+  'a topic with one copy fires an alert only in a cluster of three or more brokers',
+  options,
+  (context) => {
+    const cluster = (job: string, fenced: number): object[] => [
+      { series: `kafka_controller_kafkacontroller_activebrokercount{job="${job}"}`, values: '2x20' },
+      { series: `kafka_controller_kafkacontroller_fencedbrokercount{job="${job}"}`, values: `${fenced}x20` },
+      { series: `kafka_topic_partition_replicas{job="${job}",topic="${job}",partition="0"}`, values: '1x20' },
+      { series: `kafka_topic_partition_replicas{job="${job}",topic="safe",partition="0"}`, values: '2x20' },
+    ];
+    const alerts = ['alertname="CaudalTopicSingleCopy",topic="three"', 'alertname="CaudalBrokerFenced"'];
+    return assertRulesBehave(context, file, [
+      {
+        interval: '1m',
+        input_series: [...cluster('two', 0), ...cluster('three', 1)],
+        promql_expr_test: [firing(16, alerts)],
+      },
+    ]);
+  },
+);
+
+test('an alert names its broker by the pod, or else by the address', options, async (context) => {
+  for (const { alert, expr, annotations } of rules.filter((rule) => !rule.alert.includes('Operator'))) {
+    assert.doesNotMatch(expr, /\bpod\b(?!, instance)/, alert);
+    assert.doesNotMatch(annotations.summary, /\{\{ \$labels\.(?:pod|namespace) /, alert);
+  }
+  const { description } = rules.find(({ alert }) => alert === 'CaudalDiskFull')!.annotations;
+  const full = (name: string, labels: object): object => ({
+    exp_labels: { severity: 'critical', ...labels },
+    exp_annotations: { summary: `The disk of ${name} is full; the broker rejects writes`, description },
+  });
+  const alerts = [full('a:9644', { instance: 'a:9644' }), full('main-0', { instance: 'b', pod: 'main-0' })];
+  await assertRulesBehave(context, file, [
+    {
+      interval: '1m',
+      input_series: [
+        { series: 'caudal_disk_state{state="full",instance="a:9644"}', values: '1x5' },
+        { series: 'caudal_disk_state{state="full",instance="b",pod="main-0"}', values: '1x5' },
+      ],
+      alert_rule_test: [{ eval_time: '2m', alertname: 'CaudalDiskFull', exp_alerts: alerts }],
+    },
+  ]);
+});
