@@ -31,7 +31,7 @@ export function statusText(status: ClusterStatus): string {
     ...(quorum === undefined ? [] : [quorumTable(quorum)]),
     brokerTable(brokers),
     weak.length === 0
-      ? `All ${partitions} partitions are replicated.\n`
+      ? `All ${partitions} partitions are ${status.singleCopyTopics.length === 0 ? 'replicated' : 'available'}.\n`
       : `Partitions that need attention: ${weak.length} of ${partitions}\n${bounded(
           ['TOPIC', 'PARTITION', 'STATE', 'LEADER', 'REPLICAS', 'ISR'],
           weak.toSorted(worstFirst).map(({ topic, partition, state, leader, replicas, isr }) => {
@@ -39,10 +39,20 @@ export function statusText(status: ClusterStatus): string {
             return [topic, partition, state, leaderText, replicas.join(), isr.join() || '-'];
           }),
         )}${internalNote(status)}`,
+    ...singleCopyText(status),
     ...(moves.length === 0 ? [] : [movesText(moves)]),
     ...lossesText(status),
   ];
   return blocks.join('\n');
+}
+
+function singleCopyText({ singleCopyTopics: topics, brokers }: ClusterStatus): string[] {
+  if (topics.length === 0 || brokers.length < 3) return [];
+  const more = topics.length > rowsMax ? ` and ${topics.length - rowsMax} more` : '';
+  return [
+    `Topics with only one copy: ${printable(topics.slice(0, rowsMax).join(', '))}${more}\n` +
+      'The loss of one disk would lose their records. Run `caudal topic alter TOPIC --replication-factor 3`.\n',
+  ];
 }
 
 /** The machine comes last, and only if any is known. So the other columns keep their places. */

@@ -35,6 +35,8 @@ export interface ClusterStatus {
   readonly partitions: number;
   readonly internalPartitions: number;
   readonly weakPartitions: readonly WeakPartition[];
+  /** The topics that have a partition with only one replica, sorted by name. */
+  readonly singleCopyTopics: readonly string[];
   readonly moves: readonly Move[];
   /** Undefined if the cluster does not tell them. */
   readonly stoppingLosses?: readonly StoppingLoss[] | undefined;
@@ -77,6 +79,10 @@ export async function clusterStatus(cluster: Cluster, earlier?: ClusterStatus): 
         partition.replicas.length - (adding.get(`${partition.topic}-${partition.partition}`) ?? 0);
       return partition.isr.length < expected ? [{ ...partition, state: 'under-replicated' }] : [];
     }),
+    singleCopyTopics: topics
+      .filter((topic) => topic.partitions.some(({ replicaNodes }) => replicaNodes.length === 1))
+      .map(({ name }) => name ?? '')
+      .sort(),
     moves,
     stoppingLosses: locations?.stoppingLosses,
   };

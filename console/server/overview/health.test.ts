@@ -12,17 +12,26 @@ const runbook = readFileSync(new URL('../../../docs/operate/runbook.md', import.
 interface Situation {
   readonly down?: number[];
   readonly leader?: number;
+  readonly replicas?: number[];
   readonly isr?: number[];
   readonly disk?: Partial<SampledDisk>;
   readonly adding?: number[];
   readonly quorum?: 'no-leader' | 'unknown';
 }
 
-function healthIn({ down = [], leader = 1, isr = [1, 2], disk, adding = [], quorum = 'unknown' }: Situation) {
+function healthIn({
+  down = [],
+  leader = 1,
+  replicas = [1, 2],
+  isr = replicas,
+  disk,
+  adding = [],
+  quorum = 'unknown',
+}: Situation) {
   const disks = [{ path: '/', isOffline: false, totalBytes: 1e10, usableBytes: 5e9, logBytes: 0, ...disk }];
   const topic = {
     name: 't',
-    partitions: [{ partition: 0, leader, replicas: [1, 2], isr }],
+    partitions: [{ partition: 0, leader, replicas, isr }],
   } as unknown as SampledTopic;
   const source = {
     brokers: [1, 2, 3].map((id) => ({ id, host: '', port: 0, rack: null, disks: id === 1 ? disks : [] })),
@@ -40,6 +49,11 @@ const cases: readonly (readonly [Situation, string, string])[] = [
   [{}, 'healthy', well],
   [{ isr: [1], adding: [2] }, 'healthy', well],
   [{ isr: [1] }, 'warning', '1 partition is under-replicated, because broker 2 is not in sync.'],
+  [
+    { replicas: [1] },
+    'warning',
+    '1 partition has only one copy, so the loss of one disk would lose records.',
+  ],
   [{ down: [3] }, 'warning', 'Broker 3 does not answer.'],
   [
     { down: [1, 2], leader: -1 },

@@ -7,6 +7,7 @@ import { diskUsageOf } from './disks.ts';
 import {
   affectedTopics,
   partitionsText,
+  singleCopies,
   weakPartitions,
   type WeakPlace,
   type WeakPlaces,
@@ -58,6 +59,12 @@ const advice = {
     runbookSection: 'A mirror',
     nextStep:
       'The page of the mirror has each problem with its way out, and so has `caudal mirror describe NAME`.',
+  },
+  'single-copy': {
+    severity: 'warning',
+    runbookSection: 'One rack or machine would stop writes',
+    nextStep:
+      'Add replicas with `caudal topic alter TOPIC --replication-factor 3`. Clients keep working meanwhile.',
   },
 } as const;
 
@@ -142,6 +149,13 @@ export function healthOf(
     ['under-replicated', weak.underReplicated],
   ]);
   const summaries = summariesOf(source, weak, lacksQuorum);
+  const count = brokerCountOf(source);
+  const single = count < 3 ? [] : singleCopies(source);
+  if (single.length > 0) {
+    const subject = partitionsText(single, 'has', 'have');
+    summaries.set('single-copy', `${subject} only one copy, so the loss of one disk would lose records.`);
+    places.set('single-copy', single);
+  }
   const troubled = mirrors.filter(({ problems }) => problems.length > 0);
   if (troubled.length > 0) summaries.set('mirror-problem', mirrorsText(troubled));
   const findings = (Object.keys(advice) as FindingCode[]).flatMap((code): HealthFinding[] => {
@@ -150,7 +164,6 @@ export function healthOf(
     const affected = places.get(code);
     return [{ code, summary, ...advice[code], ...(affected && affectedTopics(affected)) }];
   });
-  const count = brokerCountOf(source);
   const brokers = count === 1 ? 'its broker answers' : `all ${count} brokers answer`;
   const well = `The cluster is healthy: ${brokers}, and all partitions are in sync.`;
   return { state: findings[0]?.severity ?? 'healthy', summary: findings[0]?.summary ?? well, findings };

@@ -1,4 +1,4 @@
-/** Finds, counts and names the partitions that have no leader, or lack a replica. */
+/** Finds, counts and names the partitions that have no leader, lack a replica, or have only one. */
 import type { AffectedTopic, HealthFinding } from '../../api/overview.ts';
 import type { ClusterSnapshot } from '../sampler/snapshot.ts';
 import type { ControllerFacts } from './controller-facts.ts';
@@ -45,6 +45,13 @@ export function weakPartitions(
     }
   return { offline, underReplicated };
 }
+
+export const singleCopies = ({ topics }: Pick<ClusterSnapshot, 'topics'>): WeakPlace[] =>
+  [...topics.values()].flatMap(({ name: topic, isInternal, partitions }) =>
+    partitions
+      .filter(({ replicas }) => replicas.length === 1)
+      .map(({ partition }) => ({ topic, isInternal, partition, inSyncCount: 1, lacking: [] })),
+  );
 
 /** Returns a subject with its verb. The totals of the pages count internal partitions apart, and so does this. */
 export function partitionsText(

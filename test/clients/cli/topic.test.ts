@@ -162,7 +162,7 @@ test('cluster info prints the cluster id and the broker', async () => {
 
 test('cluster watch prints the status again and again, until Ctrl-C', async () => {
   const watch = new RunningCommand(peer.bootstrap, ['cluster', 'watch']);
-  await watch.untilRead('a second status', (text) => text.split('partitions are replicated.').length > 2);
+  await watch.untilRead('a second status', (text) => text.split(/All \d+ partitions are/).length > 2);
   watch.child.kill('SIGINT');
   assert.deepEqual(await watch.end(), [0, null]);
   assert.equal(watch.stderr, '');

@@ -276,7 +276,7 @@ scenario('A hanging transaction', async (page, context) => {
     succeed(broker, 'caudal consume paid --from start --exit --read-committed');
   assert.equal(await committed(), 'before\n');
 
-  assert.match(await page.run(broker, 'caudal cluster status'), /All \d+ partitions are replicated/);
+  assert.match(await page.run(broker, 'caudal cluster status'), /All \d+ partitions are available/);
   assert.match(
     await page.run(broker, 'caudal transaction find-hanging'),
     new RegExp(`\npaid +0 +1 +${producer.producerId} `),

@@ -54,6 +54,21 @@ test('shows the quorum, the brokers and the partitions that lack a replica', asy
   });
 });
 
+test('names the topics with one copy, and does not call them replicated', async () => {
+  const cluster = new ClusterOfThree(seedOfRun(2));
+  await cluster.world.run(async () => {
+    await cluster.startAll();
+    await cluster.create('pair', [1, 2]);
+    await cluster.create('solo', [3]);
+    const status = await clusterStatus(cluster.client.cluster);
+    assert.match(
+      statusText(status),
+      /\nAll 2 partitions are available\.\n\nTopics with only one copy: solo\n.*--replication-factor 3/,
+    );
+    assert.doesNotMatch(statusText({ ...status, brokers: status.brokers.slice(1) }), /one copy|replicated/);
+  });
+});
+
 const move: Move = {
   topic: 'orders',
   partition: 4,
@@ -73,6 +88,7 @@ test('shows moves with their progress and the remaining time, at most 20 of them
     brokers: [],
     partitions: 30,
     internalPartitions: 0,
+    singleCopyTopics: [],
     weakPartitions: [],
     moves,
   };
@@ -109,6 +125,7 @@ test('the worst partitions come first, so that the limit of rows never hides the
     brokers: [],
     partitions: 60,
     internalPartitions: 55,
+    singleCopyTopics: [],
     weakPartitions,
     moves: [],
   };
@@ -128,6 +145,7 @@ test('writes are said to survive only the loss of what the cluster knows', () =>
       brokers: racks.map((rack, at) => ({ ...rest, id: at + 1, rack, machine: `machine-${at}` })),
       partitions: 0,
       internalPartitions: 0,
+      singleCopyTopics: [],
       weakPartitions: [],
       moves: [],
       stoppingLosses: [],

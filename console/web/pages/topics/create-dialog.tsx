@@ -46,6 +46,7 @@ export function CreateDialog({ onClose }: { onClose: () => void }): JSX.Element 
   });
   const { name, partitions, replicas } = form;
   const defaults = usePoll('GET /topic-defaults', { everyMs: 0 }).data;
+  const hasOneCopy = (replicas === '' ? defaults?.replicationFactor : Number(replicas)) === 1;
   const { settings, error: settingsError } = settingsIn(`${form.cleanup}\n${form.more}`);
   const nameError = /^[\w.-]{0,249}$/.test(name)
     ? undefined
@@ -76,6 +77,7 @@ export function CreateDialog({ onClose }: { onClose: () => void }): JSX.Element 
           label="Replicas"
           type="number"
           placeholder={defaultText(defaults?.replicationFactor)}
+          hint={hasOneCopy ? 'With one copy, the loss of one disk loses records.' : undefined}
           {...field('replicas')}
         />
       </div>
