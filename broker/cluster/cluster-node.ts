@@ -482,6 +482,10 @@ export class ClusterNode {
     };
   }
 
+  get formingBrokers(): number {
+    return this.#formation.formingNodes.filter(({ isControllerOnly }) => isControllerOnly !== true).length;
+  }
+
   voterIds(): readonly number[] {
     return this.quorum?.node.raft.voters.voters.map(({ id }) => id) ?? [];
   }

@@ -3,7 +3,7 @@
 import { type BrokerId, brokerId } from '../../common/base/brand.ts';
 import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { LoadedConfig } from '../config.ts';
-import { ConfigCache } from '../core/config/config-cache.ts';
+import { ConfigCache, type ConfigOwner } from '../core/config/config-cache.ts';
 import type { BrokerConfig } from '../core/config/config-tables.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { unknownLocation } from '../core/placement/location.ts';
@@ -144,6 +144,13 @@ async function openAlone(
   return cluster;
 }
 
+/** The start fills in the other fields when it knows them. */
+const ownerOf = (loaded: LoadedConfig): { -readonly [Field in keyof ConfigOwner]: ConfigOwner[Field] } => ({
+  brokerId: brokerId(loaded.config.nodeId),
+  staticConfigs: loaded.static,
+  firstCredentials: loaded.firstCredentials,
+});
+
 /** Joins the cluster, and opens the storage. Rejects with the typed errors of both. Everything that was opened is closed first. */
 export async function openContext(
   options: BrokerOptions,
@@ -151,12 +158,7 @@ export async function openContext(
   steps: OpeningSteps,
 ): Promise<BrokerContext> {
   const { loaded, ports, traffic, onFatal } = options;
-  const owner = {
-    brokerId: brokerId(loaded.config.nodeId),
-    staticConfigs: loaded.static,
-    firstCredentials: loaded.firstCredentials,
-    diskIgnoresCase: false,
-  };
+  const owner = ownerOf(loaded);
   const configs = new ConfigCache(owner);
   const directory = loaded.dataDirectories[0]!;
   const reasons: Partial<Record<'recovery' | 'cluster', (() => string | undefined) | undefined>> = {};
@@ -186,6 +188,7 @@ export async function openContext(
   const node =
     joining &&
     (await import('../cluster/cluster-node.ts').then((module) => module.ClusterNode.join(joining)));
+  owner.formingBrokers = node?.formingBrokers;
   const { storage, cluster } = await openStorage({
     ports,
     directory,

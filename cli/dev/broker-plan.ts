@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 
 import { addressOf, type Endpoint } from '../../common/port/network.ts';
-import { type DevOptions, replicasFor } from './dev-options.ts';
+import type { DevOptions } from './dev-options.ts';
 import { reserveFreePort, reservePort } from './free-port.ts';
 import type { DevSecurity } from './security.ts';
 
@@ -63,7 +63,7 @@ async function listenersOf(id: number, options: DevOptions, isSecure: boolean): 
   };
 }
 
-/** A temporary cluster is for tests: brokers and groups start at once, and all topics have replicas. */
+/** A temporary cluster is for tests: brokers and groups start at once. */
 const temporarySettings = (brokers: number): Readonly<Record<string, number>> => ({
   'group.initial.rebalance.delay.ms': 0,
   // A new broker fills the first file with zeros, and syncs it.
@@ -71,7 +71,6 @@ const temporarySettings = (brokers: number): Readonly<Record<string, number>> =>
   'offsets.topic.num.partitions': brokers,
   'share.coordinator.state.topic.num.partitions': brokers,
   'transaction.state.log.num.partitions': brokers,
-  'default.replication.factor': replicasFor(brokers),
 });
 
 /** The console makes a deletion easy. But tests, which read JSON, may delete thousands of topics, and those would all keep their partitions. */

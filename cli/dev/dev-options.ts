@@ -47,8 +47,10 @@ export function checkOptions({ set, user, control, output }: DevOptions): void {
 }
 
 /** Throws UsageError. */
-export function topicsOf({ topic, topicConfig, set, brokers }: DevOptions): readonly NewTopic[] {
-  const replicationFactor = set?.has('default.replication.factor') === true ? -1 : replicasFor(brokers);
+export function topicsOf({ topic, topicConfig, set, brokers, dataDir }: DevOptions): readonly NewTopic[] {
+  // The cluster in a data folder may have one replica as its default.
+  const usesDefault = dataDir === undefined || set?.has('default.replication.factor') === true;
+  const replicationFactor = usesDefault ? -1 : replicasFor(brokers);
   const topics = [...(topic ?? [])].map(([name, text]) => {
     const partitions = Number(text);
     if (!/^[1-9]\d*$/.test(text) || partitions > partitionsMax)

@@ -20,6 +20,8 @@ export interface ConfigOwner {
   readonly staticConfigs: ConfigValues;
   /** The users that a new cluster starts with, if this node is its controller. */
   readonly firstCredentials?: readonly UserScramCredentialRecord[] | undefined;
+  /** The number of brokers that this node has seen form its cluster, or 0. Undefined without a quorum. */
+  readonly formingBrokers?: number | undefined;
   /** True on a disk where the folders of the topics `a` and `A` are the same. Known only when the storage is open. */
   readonly diskIgnoresCase?: boolean;
 }

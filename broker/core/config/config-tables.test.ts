@@ -43,8 +43,13 @@ const otherDefaults = new Set([
   'process.roles',
   'controller.listener.names',
 ]);
-/** Kafka can change the first two while it runs, Caudal only the third. */
-const otherScopes = new Set(['listeners', 'listener.security.protocol.map', 'advertised.listeners']);
+/** Kafka can change the first two while it runs, Caudal only the others. */
+const otherScopes = new Set([
+  'listeners',
+  'listener.security.protocol.map',
+  'advertised.listeners',
+  'default.replication.factor',
+]);
 /** Kafka reads a change of these only for new listeners. Caudal has none while it runs. */
 const listenerScopes = new Set([
   'sasl.enabled.mechanisms',

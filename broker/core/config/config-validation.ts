@@ -202,5 +202,7 @@ export function brokerAlterProblem(
   if (definition.scope === 'per-broker' && !perBroker) {
     return `Cannot update these configs at default cluster level, broker id must be specified: [${name}]`;
   }
+  if (name === 'default.replication.factor' && text !== null && Number(text) < 1)
+    return `Invalid value ${text} for configuration ${name}: Value must be at least 1`;
   return text === null ? undefined : valueProblem(definition, text);
 }

@@ -29,6 +29,7 @@ import {
 } from './config-tables.ts';
 import type { ConfigValue, StoredConfig } from './config-value.ts';
 import { defaultText, isSensitive, parseStoredValue } from './config-value.ts';
+import { defaultFactorConfig, hasReplicatedDefault, replicatedFactor } from './replicated-default.ts';
 
 /** Source codes of DescribeConfigs. */
 export const configSource = {
@@ -114,7 +115,11 @@ function findAll(synonyms: readonly ConfigSynonym[], layers: BrokerConfigLayers)
   add(configSource.dynamicBroker, ({ name }) => layers.broker.get(name) ?? null);
   add(configSource.dynamicDefaultBroker, ({ name }) => layers.cluster.get(name) ?? null);
   add(configSource.staticBroker, ({ name }) => layers.static.get(name) ?? null);
-  add(configSource.default, (definition) => definition.default);
+  add(configSource.default, (definition) =>
+    definition.name === defaultFactorConfig && hasReplicatedDefault(layers.cluster)
+      ? String(replicatedFactor)
+      : definition.default,
+  );
   return found;
 }
 
@@ -323,6 +328,7 @@ let brokerDefaults: Record<string, ConfigValue> | undefined;
 export function effectiveBrokerConfig(layers: BrokerConfigLayers): BrokerConfig {
   brokerDefaults ??= brokerValues(brokerFieldConfigs.keys(), noConfigLayers);
   const changed = givenNames(layers);
+  if (hasReplicatedDefault(layers.cluster)) changed.add(defaultFactorConfig);
   const bySynonym = [...synonymsByFirst].filter(([, all]) => all.some(({ name }) => changed.has(name)));
   for (const [name] of bySynonym) changed.add(name);
   // The first spread of so many fields takes several times as long.

@@ -21,6 +21,8 @@ export interface ControllerView {
   readonly nodeId: BrokerId;
   /** The users that a new cluster starts with. */
   readonly firstCredentials: readonly UserScramCredentialRecord[];
+  /** The number of brokers that this node has seen form its cluster, or 0. Undefined without a quorum. */
+  readonly formingBrokers: number | undefined;
   /** The disk of this node ignores upper and lower case in names. */
   readonly diskIgnoresCase: boolean;
   readonly now: WallMs;

@@ -218,6 +218,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
       rules: featureRules,
       nodeId: this.#owner.brokerId,
       firstCredentials: this.#owner.firstCredentials ?? [],
+      formingBrokers: this.#owner.formingBrokers,
       diskIgnoresCase: this.#owner.diskIgnoresCase ?? false,
       now,
       nextOffset: offsetAdd(nextOffset, first.length),

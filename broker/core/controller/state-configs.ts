@@ -4,12 +4,14 @@
 import { isOwnerConfig, resetHistoryConfig } from '../../../common/protocol/operator-memory.ts';
 import { barrierConfig, outcomeConfig } from '../../../common/base/order-barrier.ts';
 import { absenceConfig, drainConfig } from '../config/broker-marks.ts';
+import { replicatedMark } from '../config/replicated-default.ts';
 import type { ConfigValues } from '../metadata/configs.ts';
 
 export const ownerConfig = 'caudal.owner';
 
 const stateConfigs: ReadonlySet<string> = new Set([
   'ssl.client.certificate.ids',
+  replicatedMark,
   drainConfig,
   absenceConfig,
   barrierConfig,

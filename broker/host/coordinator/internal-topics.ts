@@ -4,6 +4,9 @@
 import { isUuid } from '../../../common/base/uuid.ts';
 import { expectedBrokers } from '../../core/config/broker-marks.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
+import { allBrokers } from '../../core/config/config-layers.ts';
+import { hasReplicatedDefault, replicatedFactor } from '../../core/config/replicated-default.ts';
+import { configResourceType, configValuesOf } from '../../core/metadata/configs.ts';
 import { type FeaturesImage, hasShareGroups } from '../../core/metadata/features.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
@@ -25,6 +28,8 @@ interface Layout {
 export interface InternalTopic {
   readonly name: string;
   readonly layout: (config: BrokerConfig) => Layout;
+  /** True for a topic of users. With the default of a new cluster, the controller chooses its replication. */
+  readonly hasDefaultFactor?: boolean;
   /** False while the topic must not be created. */
   readonly isEnabled?: (features: FeaturesImage) => boolean;
   /** False for a key that FindCoordinator of this version rejects. */
@@ -117,16 +122,19 @@ export class InternalTopics {
     return creating;
   }
 
-  async #create({ name, layout }: InternalTopic): Promise<void> {
+  async #create({ name, layout, hasDefaultFactor = false }: InternalTopic): Promise<void> {
     const { metadata, controller, random, logger } = this.#options;
     const { numPartitions, replicationFactor, configs } = layout(this.#options.config());
     // Fenced brokers count too, because they will return.
     const brokers = expectedBrokers(metadata.image()).length;
+    const ofAllBrokers = configValuesOf(metadata.image().configs, configResourceType.broker, allBrokers);
+    const isDefault =
+      hasDefaultFactor && replicationFactor === replicatedFactor && hasReplicatedDefault(ofAllBrokers);
     const topic = {
       name,
       topicId: random.uuid(),
       numPartitions,
-      replicationFactor: Math.max(1, Math.min(replicationFactor, brokers)),
+      replicationFactor: isDefault ? -1 : Math.max(1, Math.min(replicationFactor, brokers)),
       assignments: [],
       configs: Object.entries(configs).map(([key, value]) => ({ name: key, value: String(value) })),
     };

@@ -85,3 +85,10 @@ test('after a change is applied, no difference remains', () => {
     restart: [],
   });
 });
+
+test('default.replication.factor changes by a restart, and a dynamic value of the user causes none', () => {
+  const name = 'default.replication.factor';
+  const present = [{ ...live, name, started: '1', value: '2', alteredForAll: '2' }];
+  assert.deepEqual(settingsPlan(new Map([[name, '3']]), present), { change: undefined, restart: [name] });
+  assert.deepEqual(settingsPlan(new Map([[name, '1']]), present), { change: undefined, restart: [] });
+});

@@ -58,6 +58,9 @@ export function settingsPlan(wanted: BrokerSettings, present: readonly Setting[]
           ? started !== undefined && !same(type, started, fallback ?? '')
           : !same(type, value, specValue);
       if (stale) restart.push(name);
+    } else if (name === 'default.replication.factor' && specValue !== undefined) {
+      // It is read-only up to release 0.3.0. After a rollback, a dynamic value would override the spec for good.
+      if (!same(type, started ?? fallback, specValue)) restart.push(name);
     } else if (specValue !== undefined) {
       if (!same(type, value, specValue)) set.set(name, specValue);
     } else {

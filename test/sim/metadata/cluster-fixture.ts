@@ -3,6 +3,7 @@
 
 import { offset, type BrokerId, type TopicId, type Uuid } from '../../../common/base/brand.ts';
 import { Prng } from '../../../common/base/prng.ts';
+import type { ConfigOwner } from '../../../broker/core/config/config-cache.ts';
 import type { BrokerHeartbeatCommand } from '../../../broker/core/controller/brokers/broker-heartbeat.ts';
 import type { RegisterBrokerCommand } from '../../../broker/core/controller/brokers/broker-registration.ts';
 import {
@@ -21,6 +22,7 @@ type Response<Name extends ControllerCommandName> = ControllerCommands[Name]['re
 export class ClusterFixture {
   readonly #prng = new Prng(77);
   readonly #controller: Controller;
+  readonly owner: ConfigOwner & { formingBrokers?: number };
   nextOffset = 0;
   image: MetadataImage = emptyImage;
   /** Records of the last command. */
@@ -31,7 +33,8 @@ export class ClusterFixture {
     configs: Readonly<Record<string, string>> = {},
     staticConfigs: ReadonlyMap<string, string> = new Map(),
   ) {
-    this.#controller = new Controller({ brokerId: 1 as BrokerId, staticConfigs }, emptyImage);
+    this.owner = { brokerId: 1 as BrokerId, staticConfigs };
+    this.#controller = new Controller(this.owner, emptyImage);
     for (let id = 1; id <= brokers; id++) {
       this.register(id);
       this.heartbeat(id);

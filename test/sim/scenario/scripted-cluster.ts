@@ -15,7 +15,12 @@ export const orders = 'orders';
 
 export class ScriptedCluster extends ClusterOfThree {
   /** Settings of the brokers that start from now on, each as `name=value`. */
-  readonly settings: string[] = ['offsets.topic.num.partitions=1', 'transaction.state.log.num.partitions=1'];
+  readonly settings: string[] = [
+    // A story that needs replicas places them itself.
+    'default.replication.factor=1',
+    'offsets.topic.num.partitions=1',
+    'transaction.state.log.num.partitions=1',
+  ];
   /** Warnings and errors of all brokers, as `ID: message`. */
   readonly warnings: string[] = [];
   /** By id, the reason that a starting broker gives to its readiness probe. */

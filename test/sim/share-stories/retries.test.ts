@@ -157,6 +157,8 @@ test('with dead letters, a lost connection counts as a delivery, and the broker 
         (await lettersOf(fixture)).map((letter) => letter['_delivery.count']),
         ['5'],
       );
+      const { config, image } = fixture.three.broker(1).replicas.visibleTopicByName(letterTopic)!;
+      assert.deepEqual([image.partitions[0]!.replicas.length, config.minInsyncReplicas], [3, 2]);
     },
   ));
 

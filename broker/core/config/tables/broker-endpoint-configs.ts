@@ -168,8 +168,9 @@ export const brokerEndpointConfigDefinitions = [
     type: 'int',
     default: '1',
     importance: 'medium',
-    scope: 'read-only',
-    documentation: 'Replication factor of a topic if its creation does not specify one.',
+    scope: 'cluster-wide',
+    documentation:
+      'Replication factor of a topic if its creation does not specify one. If it is not set, a new cluster of three or more brokers uses 3, and gives those topics min.insync.replicas=2 unless that is set.',
   },
   {
     name: 'max.request.partition.size.limit',

@@ -33,6 +33,7 @@ import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import type { WantedChange } from '../partition-change.ts';
 import { PartitionChanges } from '../partition-changes.ts';
+import { replicatedMarkRecords } from '../topics/default-replication.ts';
 
 export interface RegisterBrokerCommand {
   readonly brokerId: BrokerId;
@@ -84,6 +85,7 @@ export function decideBrokerRegistration(
     registration,
     ...firstFeatureLevels(view, command),
     ...firstUsers(view),
+    ...replicatedMarkRecords(view, brokerId),
     // The reason for an absence is only valid until the broker returns.
     ...(isSameProcess ? [] : markDeletions(view.image, brokerId, [absenceConfig])),
   ]);

@@ -12,6 +12,7 @@ import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { recordOfPartition, type PartitionImage } from '../../metadata/partition-image.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
+import { defaultReplication } from './default-replication.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { FreeNames } from './free-names.ts';
@@ -40,19 +41,14 @@ export interface CreateTopicResult extends ApiError {
   readonly topicId: TopicId;
   readonly numPartitions: number;
   readonly replicationFactor: number;
-  /** Configurations that the request set for the topic. */
+  /** Configurations that are stored with the topic. */
   readonly configs: ConfigValues;
-}
-
-interface Defaults {
-  readonly numPartitions: number;
-  readonly replicationFactor: number;
 }
 
 /** State of one request while its topics are processed. */
 interface RequestState {
   readonly view: ControllerView;
-  readonly defaults: Defaults;
+  readonly defaultPartitions: number;
   readonly duplicates: ReadonlySet<string>;
   readonly names: FreeNames;
   readonly records: MetadataRecord[];
@@ -74,19 +70,15 @@ export function decideTopicCreation(
   view: ControllerView,
   command: CreateTopicsCommand,
 ): Decision<MetadataRecord, readonly CreateTopicResult[]> {
-  const broker = view.configs.brokerConfig(view.image);
-  const defaults = {
-    numPartitions: broker.numPartitions,
-    replicationFactor: broker.defaultReplicationFactor,
-  };
-  if (partitionsWanted(command.topics, defaults.numPartitions) > partitionsPerRequestMax) {
+  const defaultPartitions = view.configs.brokerConfig(view.image).numPartitions;
+  if (partitionsWanted(command.topics, defaultPartitions) > partitionsPerRequestMax) {
     const message = `Excessively large number of partitions per request: at most ${partitionsPerRequestMax} are made at a time.`;
     const error = apiError('POLICY_VIOLATION', message);
     return { records: [], response: command.topics.map((topic) => failed(topic, error)) };
   }
   const state: RequestState = {
     view,
-    defaults,
+    defaultPartitions,
     duplicates: duplicatesOf(command.topics.map((topic) => topic.name)),
     names: new FreeNames(view),
     records: [],
@@ -118,9 +110,13 @@ function decideTopic(state: RequestState, topic: NewTopic): CreateTopicResult {
     return failed(topic, apiError('INVALID_REQUEST', 'Duplicate topic name.'));
   const refused = state.names.errorOf(topic.name);
   if (refused !== undefined) return failed(topic, refused);
-  const configs = configsOf(state, topic);
-  if ('errorCode' in configs) return failed(topic, configs);
-  const partitions = partitionsOf(state, topic);
+  const given = configsOf(state, topic);
+  if ('errorCode' in given) return failed(topic, given);
+  const { replicationFactor, configs } =
+    topic.replicationFactor === -1 && topic.assignments.length === 0
+      ? defaultReplication(state.view, given)
+      : { replicationFactor: topic.replicationFactor, configs: given };
+  const partitions = partitionsOf(state, topic, replicationFactor);
   if ('errorCode' in partitions) return failed(topic, partitions);
   const wrongLayout = state.view.rules.creationError(state.view, topic.name, partitions.length, configs);
   if (wrongLayout !== undefined) return failed(topic, wrongLayout);
@@ -154,7 +150,11 @@ function configsOf(state: RequestState, topic: NewTopic): ConfigValues | ApiErro
   return problem === undefined ? values : apiError('INVALID_CONFIG', problem);
 }
 
-function partitionsOf(state: RequestState, topic: NewTopic): readonly PartitionImage[] | ApiError {
+function partitionsOf(
+  state: RequestState,
+  topic: NewTopic,
+  replicationFactor: number,
+): readonly PartitionImage[] | ApiError {
   const { image } = state.view;
   if (topic.assignments.length > 0) return manualPartitions(state, topic);
   if (topic.replicationFactor < -1 || topic.replicationFactor === 0) {
@@ -168,9 +168,8 @@ function partitionsOf(state: RequestState, topic: NewTopic): readonly PartitionI
   }
   const placed = placeReplicas(image, {
     start: image.topics.visibleByName.size + state.created,
-    partitions: topic.numPartitions === -1 ? state.defaults.numPartitions : topic.numPartitions,
-    replicationFactor:
-      topic.replicationFactor === -1 ? state.defaults.replicationFactor : topic.replicationFactor,
+    partitions: topic.numPartitions === -1 ? state.defaultPartitions : topic.numPartitions,
+    replicationFactor,
   });
   return 'errorCode' in placed ? placed : newPartitions(image.brokers, placed, 0);
 }

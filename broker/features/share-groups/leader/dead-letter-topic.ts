@@ -32,6 +32,7 @@ export async function deadLetterTopic(
   if (config().errorsDeadletterqueueAutoCreateTopicsEnable)
     await internalTopics.ensure({
       name,
+      hasDefaultFactor: true,
       layout: ({ numPartitions, defaultReplicationFactor }) => ({
         numPartitions,
         replicationFactor: defaultReplicationFactor,

@@ -4,6 +4,7 @@
 // - A broker resource with an empty name returns only the dynamic configurations of all brokers.
 // - Without configuration keys, or with an empty list, all configurations are returned. Unknown keys are ignored.
 // - Sensitive values are null. The value of an unknown name counts as sensitive.
+// - The mark of a new cluster is no setting. It shows only as the default of `default.replication.factor`.
 // - A broker logger resource returns the log level (broker-loggers.ts).
 //
 // Changes by version: v1 sources and synonyms · v3 types and documentation · v4 flexible
@@ -21,6 +22,7 @@ import {
 import { configTypeCode, meaningOf } from '../../../core/config/config-definition.ts';
 import { brokerConfigDefinition } from '../../../core/config/config-tables.ts';
 import { allBrokers, groupOverridesOf, topicOverridesOf } from '../../../core/config/config-layers.ts';
+import { replicatedMark } from '../../../core/config/replicated-default.ts';
 import { configResourceType, configValuesOf } from '../../../core/metadata/configs.ts';
 import { topicNameProblem } from '../../../core/metadata/topic-name.ts';
 import { errorCode, type ErrorName } from '../../../../common/protocol/error-codes.ts';
@@ -150,7 +152,7 @@ function unknownConfigs(
 ): DescribeConfigsResponseConfig[] {
   const names = [...new Set([...broker.keys(), ...cluster.keys()])];
   return names
-    .filter((name) => brokerConfigDefinition(name) === undefined)
+    .filter((name) => brokerConfigDefinition(name) === undefined && name !== replicatedMark)
     .map((name) => {
       const sources = [
         ...(broker.has(name) ? [configSource.dynamicBroker] : []),
