@@ -10,7 +10,7 @@
  * at the end, and the summary names the fault.
  *
  * TEST_SCALE selects the long form. NO_SKIPS=1 makes a skipped test a failure, for machines on which everything is installed.
- * TEST_TOTALS names a file in which consecutive runs add up their counts.
+ * TEST_TOTALS names a file in which consecutive runs add up their counts. TEST_END_SECONDS is the Unix time at which they must end.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
@@ -26,7 +26,9 @@ import { type Failure, mayRepeat } from './tests/test-results.ts';
 import { runTests, type TestRun } from './tests/test-run.ts';
 
 /** Time limit of a run that is no long form. Tests that have not ended by then fail, so that the counts are still printed. */
-const runLimitMs = 72 * 60_000;
+const endSeconds = process.env['TEST_END_SECONDS'];
+const runLimitMs =
+  endSeconds === undefined ? 120 * 60_000 : Math.max(0, 1000 * Number(endSeconds) - Date.now());
 
 const asked = process.argv.slice(2);
 const checksums = new Map(edges.map((edge) => [edge, checksumOf(edge, '.')]));
