@@ -125,14 +125,14 @@ export interface SequentialReadLimits {
 export interface StorageLimits {
   /** Open segment files; each needs a file descriptor. */
   readonly openFilesMax: number;
-  /** Cache of the newest record batches, for consumers at the end of the log. */
+  /** Cache of the newest record batches, for consumers at the end of the log. At most 1/32 of the memory limit. */
   readonly tailBytesMax: number;
   readonly tailAppendChunkBytes: number;
   /** Replaces `tailBytesMax` while all readers keep up. */
   readonly tailSmallBytesMax: number;
   /** Smaller batches are copied next to each other. Larger ones stay in the memory that they were received in. */
   readonly tailCopyBytesMax: number;
-  /** Free memory that the pool keeps for reuse. With a bucket, it also keeps that of one object. */
+  /** Free memory that the pool keeps for reuse, at most 1/32 of the memory limit. With a bucket, it also keeps that of one object. */
   readonly poolFreeBytesMax: number;
   readonly poolChunkBytesMin: number;
   /** The tail cache and the pools give up memory that is older than this, or was not used for so long. */
