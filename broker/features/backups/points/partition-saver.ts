@@ -24,6 +24,7 @@ import {
   earlierEndIn,
   fileBytes,
   filesBeforeCompaction,
+  fileWithDeletedRecords,
   smallFileBytes,
 } from '../rules/points/reusable-files.ts';
 import { firstEndingAfter } from '../../bucket/rules/points/file-list.ts';
@@ -149,20 +150,26 @@ export class PartitionSaver {
 
   async #filesFrom(from: number): Promise<SavedPartitionFile[]> {
     const { leader, previous } = this.#order;
-    const files = reusableFiles(previous, {
+    const reusable = reusableFiles(previous, {
       from,
       highWatermark: leader.highWatermark,
       cleanedOffset: leader.stored.log.cleanedOffset,
       epochBefore: (offset) => this.#epochBefore(offset),
     });
-    const earlier = filesBeforeCompaction(previous, leader.stored.log.cleanedOffset);
+    const outdated = fileWithDeletedRecords(reusable, leader.stored.log.logStartOffset);
+    let files = outdated === undefined ? reusable : [];
+    const earlier = outdated ? [outdated] : filesBeforeCompaction(previous, leader.stored.log.cleanedOffset);
+    // The new first file must end where the old one did, however small it is. Only then do the others continue it.
+    const bytesMin = (): number =>
+      next() < (outdated?.endOffset ?? 0) && reusable.length > 1 ? 0 : smallFileBytes;
     const next = (): number => files.at(-1)?.endOffset ?? from;
     let end: number = leader.highWatermark;
     // While this count is above 0, compaction keeps tombstones and markers, because the files may already have their records.
     leader.stored.pointSaves++;
     try {
       while (next() < end) {
-        files.push(await this.#context.copying.run(() => this.#writeFile(next(), end, earlier)));
+        files.push(await this.#context.copying.run(() => this.#writeFile(next(), end, earlier, bytesMin())));
+        if (next() === outdated?.endOffset) files = files.concat(reusable.slice(1));
         // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The point files then need the
         // newer record too.
         if (leader.stored.cleaningEnd > end) end = leader.highWatermark;
@@ -177,6 +184,7 @@ export class PartitionSaver {
     baseOffset: number,
     limitOffset: number,
     earlier: readonly SavedPartitionFile[],
+    bytesMin: number,
   ): Promise<SavedPartitionFile> {
     const { ports, pool, store, tiered } = this.#context;
     const { leader, pointId } = this.#order;
@@ -198,7 +206,7 @@ export class PartitionSaver {
       if (read.bytes === 0 || log.localStartOffset > endOffset)
         throw new SaveError('records were deleted during the copy');
       for (const batches of copies) {
-        const length = earlierEndIn(batches, { bytes, endOffset }, earlier) ?? batches.length;
+        const length = earlierEndIn(batches, { bytes, endOffset }, earlier, bytesMin) ?? batches.length;
         if (length > 0) {
           parts.push(batches.subarray(0, length));
           endOffset = nextOffsetOf(parts);

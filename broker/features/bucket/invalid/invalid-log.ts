@@ -25,7 +25,7 @@ export function logInvalid(
   objects: readonly InvalidOffsets[],
 ): void {
   logger.warn(
-    'the bucket has records that the log has lost; see caudal kept list, or caudal restore export',
+    'the bucket has records that the log has lost, or has deleted after a takeover or a move of its folder; see caudal kept list, or caudal restore export',
     {
       topic,
       partition,

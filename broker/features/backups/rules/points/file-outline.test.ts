@@ -10,7 +10,7 @@ import { atOnce } from '../../../../../common/protocol/steps/steps.ts';
 import { PointFileList } from '../../../bucket/rules/points/file-list.ts';
 import { savedLog } from '../../../bucket/rules/points/saved-log-format.ts';
 import { outlineOf, shownFilesMin, withoutPlaceholders } from './file-outline.ts';
-import { reusableFiles } from './reusable-files.ts';
+import { fileWithDeletedRecords, reusableFiles } from './reusable-files.ts';
 
 const all = Array.from({ length: 500 }, (_, at) =>
   savedPartitionFile({ pointId: 'old', baseOffset: 2 * at, endOffset: 2 * at + 2, bytes: 8 << 20, crc: at }),
@@ -25,9 +25,19 @@ function reused(shown: SavedPartitionFile[], from: number, highWatermark: number
 }
 
 test('all files after the start of the log are used again, wherever that start is', () => {
-  assert.equal(outline.length, 14);
+  assert.equal(outline.length, 15);
   for (let from = 0; from < 1_000; from += 3)
     assert.deepEqual(reused(outline, from, 1_001), all.slice(from >> 1));
+});
+
+test('a first file with deleted records is replaced in front of the placeholders', () => {
+  assert.equal(fileWithDeletedRecords(outline.slice(1), 41), undefined);
+  const previous = PointFileList.of(reused(outline, 41, 1_000));
+  const next = outlineOf(previous, shownFilesMin);
+  assert.deepEqual(fileWithDeletedRecords(next, 41), all[20]);
+  const first = { ...all[20]!, pointId: 'new', baseOffset: 41 };
+  const answer = savedLog({ filesOffset: 41, files: next.with(0, first) });
+  assert.deepEqual([...atOnce(withoutPlaceholders(answer, previous)).files], [first, ...all.slice(21)]);
 });
 
 test('a truncated log keeps only files below its end, and gives up at most five times as many as it has lost', () => {
@@ -39,5 +49,5 @@ test('a truncated log keeps only files below its end, and gives up at most five 
 });
 
 test('a placeholder that does not fit the last point fails the point', () => {
-  assert.throws(() => reused([{ ...outline[0]!, endOffset: 33 }], 0, 1_000), { name: 'ProtocolError' });
+  assert.throws(() => reused([{ ...outline[1]!, endOffset: 33 }], 2, 1_000), { name: 'ProtocolError' });
 });

@@ -58,6 +58,16 @@ export function reusableFiles(previous: SavedPartition | undefined, log: LogToSa
   return last.endOffset < log.highWatermark ? withoutSmallEnd(right) : right;
 }
 
+/**
+ * Returns the first file if it has deleted records. The next point writes it again, so that they leave the bucket.
+ * A placeholder waits for the point after that one, whose outline shows the first file.
+ */
+export const fileWithDeletedRecords = (
+  [first]: readonly SavedPartitionFile[],
+  logStartOffset: number,
+): SavedPartitionFile | undefined =>
+  first !== undefined && first.baseOffset < logStartOffset && !isPlaceholder(first) ? first : undefined;
+
 /** The files that a compaction may have changed. */
 export const filesBeforeCompaction = (
   previous: SavedPartition | undefined,
@@ -69,18 +79,19 @@ export const filesBeforeCompaction = (
 
 /**
  * Returns the position in `batches` at which a new file ends because one of `earlier` ended there, or undefined. The new
- * file has the size and the end offset of `written` before these batches.
+ * file has the size and the end offset of `written` before these batches. It does not end below `bytesMin`.
  */
 export function earlierEndIn(
   batches: Uint8Array,
   written: Pick<SavedPartitionFile, 'bytes' | 'endOffset'>,
   earlier: readonly SavedPartitionFile[],
+  bytesMin: number,
 ): number | undefined {
   let { endOffset } = written;
   for (let at = 0; at < batches.length; at += batchBytes(batches, at)) {
     const earlierEnd = earlier[firstEndingAfter(earlier, endOffset - 1)]?.endOffset;
     if (earlierEnd === undefined) return undefined;
-    if (written.bytes + at >= smallFileBytes && earlierEnd <= batchBaseOffset(batches, at)) return at;
+    if (written.bytes + at >= bytesMin && earlierEnd <= batchBaseOffset(batches, at)) return at;
     endOffset = batchLastOffset(batches, at) + 1;
   }
   return undefined;
