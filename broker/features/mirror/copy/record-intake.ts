@@ -91,6 +91,17 @@ export class RecordIntake {
     return topic.image.mirror?.partitions[leader.partition];
   }
 
+  /**
+   * True if a failover would merge the keys of closed partitions into this one, so that even an empty log needs their
+   * tombstones. After a recovery the copy must go on, because only a complete copy empties those partitions.
+   */
+  get #inheritsKeys(): boolean {
+    const { topic, leader } = this.#options;
+    const fold = topic.image.mirror?.fold;
+    const isTarget = fold?.copies === true && fold.phase !== 'gone' && leader.partition < fold.to;
+    return isTarget && this.#stored?.cuts.at(-1)?.leaderEpoch !== leader.leaderEpoch;
+  }
+
   get #storedLoss(): number {
     return this.#stored?.lostOffsets ?? 0;
   }
@@ -123,7 +134,7 @@ export class RecordIntake {
   /** Appends batches that begin at or after the end of the log. Returns false if not all were taken. Rejects with CopyFailedError and KafkaClientError. */
   async take(batches: Uint8Array, origin: RecordOrigin): Promise<boolean> {
     const { writer, leader, progress } = this.#options;
-    const hasRecordsOfSource = (this.lastBatch?.lastOffset ?? -1) >= origin.startOffset;
+    const hasRecordsOfSource = (this.lastBatch?.lastOffset ?? -1) >= origin.startOffset || this.#inheritsKeys;
     // No copied record stays, and no transaction is open. So the copy needs no tombstone or marker that the source has removed so far.
     if (!hasRecordsOfSource && leader.stored.log.producers.transactions.firstOpen === undefined) {
       this.#lag.onFirstRecords(origin.askedAt);
@@ -185,7 +196,8 @@ export class RecordIntake {
     if (!this.#tombstones.mayBeCompacted) return;
     // A consumer cannot learn how far the source has compacted.
     this.#options.leader.stored.raiseCompactionEnd(this.#options.progress.sourceEnd ?? 0);
-    if (this.lastBatch !== undefined && origin !== this.#firstOrigin) await this.#checkHole(offset, origin);
+    const hasKeys = this.lastBatch !== undefined || this.#inheritsKeys;
+    if (hasKeys && origin !== this.#firstOrigin) await this.#checkHole(offset, origin);
   }
 
   async #checkHole(offset: number, origin: RecordOrigin): Promise<void> {

@@ -86,7 +86,13 @@ export class FinalOffsets {
     const machineOf = await this.#groupsToCopy(listing, machines, topics);
     let problem: MirrorProblem | undefined;
     await processInParallel(chunksOf([...machineOf.keys()]), chunksInFlightMax, async (chunk) => {
-      const questions = chunk.map((groupId) => questionOf(listing, groupId));
+      const questions = chunk.map((groupId) => ({
+        ...questionOf(listing, groupId),
+        // Only an explicit answer removes a copied offset that was deleted in the source cluster.
+        namedTopics: [...machineOf.get(groupId)!.committed(groupId).keys()].flatMap(
+          (name) => topics.get(name) ?? [],
+        ),
+      }));
       const order = { questions, topics, needsStable: true };
       for (const [groupId, copy] of await copyGroups(this.#dependencies, coordinators, order)) {
         const machine = machineOf.get(groupId)!;

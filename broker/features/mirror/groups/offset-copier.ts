@@ -139,7 +139,7 @@ function offsetsOfOrder(
 
 async function storeGroup(
   { store, groups }: CopierDependencies,
-  { pass, endOf, histories, found }: CopyFacts,
+  { pass, order, endOf, histories, found }: CopyFacts,
   groupId: string,
   group: SourceGroup,
 ): Promise<GroupCopy | KafkaClientError> {
@@ -166,7 +166,9 @@ async function storeGroup(
         verdict === 'same' && error === undefined,
         'an offset is copied only with a proof of its history',
       );
-      offsets.push({ topicId: topic.id, partition, endOffset: plan.endOffset, source });
+      // A fold removes the offsets of a partition there, while its records may still be here.
+      const isFinal = order.needsStable && histories.hasPartition(one);
+      offsets.push({ topicId: topic.id, partition, endOffset: plan.endOffset, source, isFinal });
     } else if (plan.kind === 'no-partition')
       unreached.push({ topic: topic.name, partition, offset: Number(source.offset), endOffset: 0 });
     else if (plan.kind === 'wait') obstacle = plan.obstacle;

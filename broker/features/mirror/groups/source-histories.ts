@@ -83,6 +83,11 @@ export class SourceHistories {
     return this.#routes.values().find((route) => route instanceof Error);
   }
 
+  hasPartition({ topic, partition }: OffsetInCopy): boolean {
+    const route = this.#routes.get(topic.name);
+    return !(route instanceof Error) && route?.partitions[partition] !== undefined;
+  }
+
   verdictOn(offset: OffsetInCopy): HistoryVerdict {
     const proof = this.#judge(offset);
     if (typeof proof === 'string') return proof;

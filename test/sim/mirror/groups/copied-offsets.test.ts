@@ -234,3 +234,21 @@ mirrorStory(
   },
   sides(1, ['caudal.old.offset.records.enable=true']),
 );
+
+for (const end of ['a promotion', 'its first member here'] as const)
+  mirrorStory(
+    `a group that was deleted in the source cluster loses its copied offsets with ${end}`,
+    async (clusters) => {
+      const { source, target } = clusters;
+      await startMirror(clusters);
+      for (const groupId of ['other', readers]) await commit(source, 7, groupId);
+      await untilOffset(target, 7);
+      await deleteGroup(source.cluster, readers);
+      if (end === 'a promotion') {
+        await change(clusters, 'promote');
+        await untilPhase(clusters, 'promoted');
+      } else await new StoryMember(target, 'classic').untilJoined();
+      assert.deepEqual([await offsetOf(target), await offsetOf(target, 'other')], [-1, 7]);
+    },
+    sides(),
+  );

@@ -4,6 +4,7 @@
 // - It never replaces a local commit, a reset or a pending offset. Nothing is copied for a topic that the group has begun to read here.
 // - It has no leader epoch, because the epochs of the source cluster mean nothing here.
 // - It follows the source cluster, also backwards, until the promotion or failover is decided.
+// - If the source cluster lacks it, it goes when the group moves here. Otherwise it stays for the retention time.
 
 import type { TopicId, WallMs } from '../../../../../common/base/brand.ts';
 import type { Long } from '../../../../../common/base/long.ts';
@@ -25,6 +26,8 @@ export interface OffsetToCopy {
   readonly endOffset: number;
   /** The offset is -1 if the group has none in the source cluster. */
   readonly source: { readonly offset: Long; readonly metadata: string };
+  /** The group is about to start here, with this answer of the source cluster. */
+  readonly isFinal?: boolean;
 }
 
 export interface CopyOffsetsCommand {
@@ -63,7 +66,7 @@ export function decideCopyOffsets(
         const value = inPresentHistory(view, key, copiedValue(topic, offset, source.metadata, now));
         if (copy === undefined || isOutdated(view, copy, value))
           records.push({ type: 'OffsetCommit', key, value });
-      } else if (copy !== undefined && isOverdue(view.config, copy, now)) {
+      } else if (copy !== undefined && (one.isFinal === true || isOverdue(view.config, copy, now))) {
         records.push(offsetTombstone(groupId, topic.name, one.partition));
       }
     }
