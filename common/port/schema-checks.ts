@@ -21,6 +21,8 @@ export interface SchemaForms {
   readonly canonical: string;
   /** The text for `normalize=true`, which also hides differences of order that have no meaning. */
   readonly normalized: string;
+  /** A Protobuf text declares the entry of a map before another message. The normalized text has other indexes. */
+  readonly countsMapEntries?: true;
   /** The full name of the Avro type or of the first Protobuf message, or the title of the JSON Schema. */
   readonly name: string | undefined;
   /**

@@ -239,3 +239,20 @@ test('an Avro type may be named in an object, and is stored as its name', async 
   );
   assert.equal(schema, avro(address, 'Address').schema);
 });
+
+test('with normalize, a text does not find a version whose indexes count the entry of a map', async () => {
+  const nested = 'message Paid {} message Refunded {}';
+  const withBody = (body: string): object => proto(`message M { repeated TagsEntry tags = 1; ${body} }`);
+  const registry = new MemoryRegistry();
+  const counted = withBody(`${entry('TagsEntry')} ${nested}`);
+  const { schema } = await registry.ok<{ schema: string }>(register, counted);
+  for (const body of [counted, { ...counted, schema }])
+    await registry.refused('schemaNotFound', `${lookUp}?normalize=true`, body);
+  for (const route of [register, register, lookUp])
+    assert.equal((await registry.ok(`${route}?normalize=true`, counted))['id'], 2);
+  assert.equal((await registry.ok(lookUp, counted))['id'], 1);
+  // No index depends on an entry that comes last.
+  const last = withBody(`${nested} ${entry('TagsEntry')}`);
+  const id = await registry.register('last', last);
+  assert.equal((await registry.ok('POST /subjects/last?normalize=true', last))['id'], id);
+});

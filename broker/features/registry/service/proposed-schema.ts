@@ -22,7 +22,13 @@ import { guidOf, type SchemaContent } from '../rules/schema-content.ts';
 import { isLive, type StoredSchema, type StoredVersion } from '../rules/state/stored-subject.ts';
 import { contextOf, qualified } from '../rules/subject-names.ts';
 import { completeGuidIndex } from './guid-index.ts';
-import { busyRefusal, ImportableRefusal, wholeSchemaOf, wholeStoredSchema } from './schema-texts.ts';
+import {
+  busyRefusal,
+  ImportableRefusal,
+  isDescriptor,
+  wholeSchemaOf,
+  wholeStoredSchema,
+} from './schema-texts.ts';
 import { mayReadOneOf, type ServiceCall } from './service-call.ts';
 
 const problemsMax = 50;
@@ -140,7 +146,7 @@ export class ProposedSchema {
     const equal = state
       .schemasOfGuid(guidOf(given))
       .filter((one) => one.text === given.text && hasReferences(one));
-    const found = newest(equal, () => given);
+    const found = newest(await this.#withSameIndexes(equal), () => given);
     if ((found !== undefined && isLive(found)) || (await this.isUnreadableImport())) return found;
 
     const { spelled, resolved } = await texts.schemasWithForms(
@@ -160,14 +166,28 @@ export class ProposedSchema {
       newest(candidates, () => given) ??
       newest(candidates, () => this.completed) ??
       (options.anyContract ? newest(candidates, filledFrom) : undefined);
-    const version = best(schemas);
+    const version = best(await this.#withSameIndexes(schemas));
     // Java's printer keeps the meaning only of a JSON Schema. For the other types, a tool that registers files must see each change.
     const findsJavaTexts = this.#call.query.findsJavaTexts === true || proposal.type === 'JSON';
     if (version !== undefined || !options.anyContract || !findsJavaTexts) return version;
     const reprinted = await texts.schemasEqualInJava(state, subject, this.#whole, this.isNormalizing);
     // An Avro text without references may include the types that a stored version has as references.
     const isInlined = proposal.type === 'AVRO' && proposal.references.length === 0;
-    return best(isInlined ? reprinted : reprinted.filter(hasReferences));
+    return best(isInlined ? reprinted : await this.#withSameIndexes(reprinted.filter(hasReferences)));
+  }
+
+  /**
+   * With `normalize`, Java's serializer leaves the entries of maps out of its message indexes. A reader counts those
+   * that the stored text declares, and would take another message. The config of a subject changes no serializer.
+   */
+  async #withSameIndexes(schemas: readonly StoredSchema[]): Promise<readonly StoredSchema[]> {
+    const { state, texts, query } = this.#call;
+    const { proposal } = this;
+    if (query.normalize !== true || proposal.type !== 'PROTOBUF' || isDescriptor(proposal)) return schemas;
+    const same: StoredSchema[] = [];
+    for (const schema of schemas)
+      if ((await texts.storedForms(state, schema))?.hasNormalizedIndexes !== false) same.push(schema);
+    return same;
   }
 
   /** A stored text is not new if it comes with other metadata, or for another subject. Producers register it at each start. */

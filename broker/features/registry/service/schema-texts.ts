@@ -26,6 +26,8 @@ interface StoredForms {
   /** Undefined if the stored text is canonical, as it is unless another registry has printed it. */
   readonly canonical: string | undefined;
   readonly normalizedDigest: string;
+  /** False if a Protobuf message has other indexes in the normalized text. */
+  readonly hasNormalizedIndexes: boolean;
   /** Of an Avro schema with references: the digest of the text that includes them. Generated classes have that text. */
   readonly resolvedDigest: string | undefined;
   readonly resolvedNormalizedDigest: string | undefined;
@@ -46,6 +48,9 @@ const recentCharactersMax = 2_000_000;
 const recentEntryCharacters = 200;
 /** A subject with fewer versions is searched without a lasting index. */
 const indexedVersionsMin = 16;
+
+const keepsIndexes = ({ countsMapEntries, canonical, normalized }: SchemaForms): boolean =>
+  countsMapEntries !== true || canonical === normalized;
 
 /** Adds the texts of all direct and indirect references, so that the checks need no state. */
 export function wholeSchemaOf(state: RegistryState, context: string, content: SchemaContent): WholeSchema {
@@ -137,7 +142,12 @@ export class SchemaTexts {
   noteRegistered(schema: StoredSchema, forms: SchemaForms): void {
     if (schema.text !== forms.canonical || schema.references.length > 0) return;
     const normalizedDigest = digestOf([forms.normalized]);
-    this.#stored.set(schema, { canonical: undefined, normalizedDigest, ...unresolved });
+    this.#stored.set(schema, {
+      canonical: undefined,
+      normalizedDigest,
+      hasNormalizedIndexes: keepsIndexes(forms),
+      ...unresolved,
+    });
   }
 
   /** An unknown format gives the stored text, and so does a schema that does not parse. */
@@ -176,6 +186,7 @@ export class SchemaTexts {
     const forms = {
       canonical: parsed.canonical === schema.text ? undefined : parsed.canonical,
       normalizedDigest: digestOf([parsed.normalized]),
+      hasNormalizedIndexes: keepsIndexes(parsed),
       ...(canResolve ? await this.#resolvedDigests(state, schema) : unresolved),
     };
     this.#stored.set(schema, forms);
