@@ -5,6 +5,7 @@
  * Invariants:
  * - Each partition has at most one batch in flight, so records keep their order.
  * - The buffer is bounded. `send` returns a promise when the caller must wait.
+ * - A batch that is too large for the topic is split. The producer needs no right to read the limit.
  * - The first error that cannot be retried ends the producer. All later calls reject with it.
  * - With acks=all, the producer is idempotent (KIP-98): a retried batch is stored once.
  */
@@ -24,10 +25,15 @@ const batchBytesMax = 900_000;
 /** Size of the buffer for records, in bytes. */
 const bufferBytesMax = 16 * 1024 * 1024;
 
+/** Tried in this order. All consumers can read gzip, and zstd often makes a record smaller. */
+export const largeRecordCodecs = ['gzip', 'zstd'] as const;
+
 export interface ProducerOptions {
   readonly acks: Acks;
   readonly codec: CompressionName;
   readonly codecs: BatchCodecs;
+  /** A single record that is too large is sent again with the `largeRecordCodecs`. */
+  readonly compressesLargeRecords?: boolean;
   /** Timeout of a batch, including retries. */
   readonly deliveryTimeoutMs: number;
   readonly allowAutoTopicCreation?: boolean;
@@ -47,7 +53,15 @@ interface Queue {
   bytes: number[];
   /** Base sequence of the next batch. */
   sequence: number;
+  /** The records of the batch in flight. */
+  sent: NewRecord[];
+  /** How often the first record was too large on its own. */
+  refusals: number;
 }
+
+const isTooLarge = (error: KafkaClientError | undefined): boolean =>
+  error instanceof ApiError &&
+  (error.code === errorCode.MESSAGE_TOO_LARGE || error.code === errorCode.RECORD_LIST_TOO_LARGE);
 
 export class Producer {
   readonly #cluster: Cluster;
@@ -55,6 +69,7 @@ export class Producer {
   readonly #identity: { readonly producerId: number; readonly producerEpoch: number } | undefined;
   readonly #queues = new Map<number, Queue>();
   #route: TopicRoute;
+  #batchBytesMax = batchBytesMax;
   #bufferedBytes = 0;
   #delivered = 0;
   readonly #failed = new AbortController();
@@ -106,7 +121,7 @@ export class Producer {
     if (this.#failure !== undefined) return Promise.reject(this.#failure as Error);
     let queue = this.#queues.get(partition);
     if (queue === undefined) {
-      queue = { records: [], bytes: [], sequence: 0 };
+      queue = { records: [], bytes: [], sequence: 0, sent: [], refusals: 0 };
       this.#queues.set(partition, queue);
     }
     const bytes = recordBytesBound(record);
@@ -153,14 +168,14 @@ export class Producer {
   }
 
   async #round(): Promise<void> {
-    const { codec, codecs } = this.#options;
+    const { codecs } = this.#options;
     let pending: OutgoingBatch[] = [];
     for (const [partition, queue] of this.#queues) {
       if (queue.records.length === 0) continue;
       const records = this.#takeBatch(queue);
       const producer =
         this.#identity === undefined ? undefined : { ...this.#identity, baseSequence: queue.sequence };
-      queue.sequence = (queue.sequence + records.length) % 2 ** 31;
+      const codec = largeRecordCodecs[queue.refusals - 1] ?? this.#options.codec;
       const bytes = await encodeProduceBatch(records, { codec, producer }, codecs);
       pending.push({ partition, bytes, recordsCount: records.length });
     }
@@ -168,8 +183,11 @@ export class Producer {
     const deadline = clock.monotonic() + this.#options.deliveryTimeoutMs;
     for (let attempt = 1; ; attempt++) {
       const outcomes = await this.#sendAll(pending);
-      const failed = outcomes.filter(({ error }) => error !== undefined);
-      for (const outcome of outcomes) if (outcome.error === undefined) this.#onDelivered(outcome);
+      const failed: ProduceOutcome[] = [];
+      for (const outcome of outcomes) {
+        if (outcome.error === undefined) this.#onDelivered(outcome);
+        else if (!isTooLarge(outcome.error) || !this.#putBack(outcome.batch)) failed.push(outcome);
+      }
       if (failed.length === 0) return;
       const fatal = failed.find(({ error }) => error?.retriable === false);
       const pauseMs = retryPauseMs(attempt);
@@ -182,24 +200,43 @@ export class Producer {
   }
 
   #onDelivered({ batch: { partition, recordsCount }, baseOffset }: ProduceOutcome): void {
+    const queue = this.#queues.get(partition)!;
+    queue.sequence = (queue.sequence + recordsCount) % 2 ** 31;
+    queue.sent = [];
+    queue.refusals = 0;
     this.#delivered += recordsCount;
     this.#options.onDelivered?.({ partition, baseOffset, recordsCount });
   }
 
-  /** Removes the records of the next batch from the buffer: at least one, and at most `batchBytesMax`. */
+  /** Buffers the records of a batch that was too large again. Returns false if no batch can be smaller. */
+  #putBack({ partition }: OutgoingBatch): boolean {
+    const queue = this.#queues.get(partition)!;
+    const bytes = queue.sent.map(recordBytesBound);
+    const total = bytes.reduce((sum, one) => sum + one, 0);
+    if (bytes.length > 1) this.#batchBytesMax = Math.min(this.#batchBytesMax, total / 2);
+    else if (this.#options.compressesLargeRecords === true && queue.refusals < largeRecordCodecs.length)
+      queue.refusals++;
+    else return false;
+    queue.records = queue.sent.concat(queue.records);
+    queue.bytes = bytes.concat(queue.bytes);
+    this.#bufferedBytes += total;
+    return true;
+  }
+
+  /** Removes the records of the next batch from the buffer: at least one, and at most `#batchBytesMax`. */
   #takeBatch(queue: Queue): NewRecord[] {
     let count = 0;
     let total = 0;
     for (const bytes of queue.bytes) {
-      if (count > 0 && total + bytes > batchBytesMax) break;
+      if (count > 0 && (queue.refusals > 0 || total + bytes > this.#batchBytesMax)) break;
       total += bytes;
       count++;
     }
     this.#bufferedBytes -= total;
-    const records = queue.records.slice(0, count);
+    queue.sent = queue.records.slice(0, count);
     queue.records = queue.records.slice(count);
     queue.bytes = queue.bytes.slice(count);
-    return records;
+    return queue.sent;
   }
 
   async #sendAll(batches: readonly OutgoingBatch[]): Promise<ProduceOutcome[]> {

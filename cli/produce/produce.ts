@@ -60,11 +60,15 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
   const isJson = options.format === 'json';
   const encode = isJson ? undefined : await recordEncoder(options.openRegistry, topic, options);
   const compression =
-    codec === 'none' ? undefined : (await import('../../common/os/compression.ts')).nodeCompression;
+    codec === 'none' && !isJson
+      ? undefined
+      : (await import('../../common/os/compression.ts')).nodeCompression;
   const producer = await Producer.open(cluster, topic, {
     acks,
     codec,
     codecs: { crc32c: nodeCrc32c, compression },
+    // An export may have a record that has fitted into its topic only because it was compressed.
+    compressesLargeRecords: isJson,
     deliveryTimeoutMs: options.timeout,
     // A topic that the broker creates would have the default number of partitions.
     allowAutoTopicCreation: autoCreate && options.keepPartition !== true,

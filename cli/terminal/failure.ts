@@ -35,6 +35,8 @@ const hints: Readonly<Record<number, string>> = {
   [errorCode.INVALID_REPLICATION_FACTOR]: '`caudal cluster info` shows how many brokers there are',
   [errorCode.MESSAGE_TOO_LARGE]: 'increase max.message.bytes of the topic, or send smaller records',
   [errorCode.RECORD_LIST_TOO_LARGE]: 'increase segment.bytes of the topic, or send smaller records',
+  [errorCode.INVALID_TIMESTAMP]:
+    'increase message.timestamp.before.max.ms or message.timestamp.after.max.ms of the topic',
   [errorCode.NOT_ENOUGH_REPLICAS]: 'fewer replicas are in sync than min.insync.replicas requires',
   [errorCode.KAFKA_STORAGE_ERROR]:
     'the disk of the broker is full or has failed, or stored records are damaged; see the log of the broker',

@@ -1,19 +1,29 @@
 /**
  * Writes kept records again, each into its own partition and in their old order. They get new offsets, and keep everything else. The entries
- * stay, so a second call writes all records a second time.
+ * stay, so a second call writes the records a second time, unless the topic is compacted.
  */
-import { homePartitions } from '../home-partition.ts';
 import { Producer } from '../producer.ts';
-import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { KeptOutcome } from '../../common/protocol/kept/kept-outcome.ts';
-import { ApiError, ClientClosedError, KafkaClientError } from '../errors.ts';
+import { ClientClosedError, KafkaClientError } from '../errors.ts';
+import { chooseKept, type RewriteOptions } from './kept-choice.ts';
 import { exportKept, type KeptReader } from './kept-export.ts';
 import type { KeptGap, ListedKeptEntry } from './kept-list.ts';
+import { KeptTopicRules } from './topic-rules.ts';
 
 export interface KeptCount {
   /** The number of distinct records with each outcome. */
   readonly records: Readonly<Record<KeptOutcome, number>>;
   readonly gaps: readonly KeptGap[];
+}
+
+export interface RewritePlan extends KeptCount {
+  /** The records that would be written, by outcome. */
+  readonly planned: KeptCount['records'];
+  /** The records that are left out, by their verdict in `newer-values.ts`. */
+  readonly leftOut: { readonly outdated: number; readonly absent: number };
+  readonly rules: KeptTopicRules;
+  /** Why the topic would refuse some of the planned records. */
+  readonly refusal: string | undefined;
 }
 
 export interface KeptProduction {
@@ -24,7 +34,6 @@ export interface KeptProduction {
   readonly failure: KafkaClientError | undefined;
 }
 
-/** Reads all records once, so that a person can decide before anything is written. */
 export async function countKept(reader: KeptReader, entries: readonly ListedKeptEntry[]): Promise<KeptCount> {
   const records = { committed: 0, aborted: 0, undecided: 0 };
   const gaps: KeptGap[] = [];
@@ -35,11 +44,43 @@ export async function countKept(reader: KeptReader, entries: readonly ListedKept
   return { records, gaps };
 }
 
+/** Reads all records once, so that a person can decide before anything is written. */
+export async function planKept(
+  reader: KeptReader,
+  entries: readonly ListedKeptEntry[],
+  outcomes: readonly KeptOutcome[],
+  choice: RewriteOptions = {},
+): Promise<RewritePlan> {
+  const rules = await KeptTopicRules.read(reader, entries[0]!.topic);
+  const records = { committed: 0, aborted: 0, undecided: 0 };
+  const planned = { ...records };
+  const leftOut = { outdated: 0, absent: 0 };
+  const gaps: KeptGap[] = [];
+  const refused = new Map<string, number>();
+  for await (const part of chooseKept(reader, { ...choice, entries, outcomes, rules })) {
+    if (part.kind === 'gap') {
+      gaps.push({ place: part.place, problem: part.problem });
+      continue;
+    }
+    records[part.outcome]++;
+    if (part.verdict === 'write') {
+      planned[part.outcome]++;
+      const setting = await rules.obstacleTo(part.record);
+      if (setting !== undefined) refused.set(setting, (refused.get(setting) ?? 0) + 1);
+    } else if (part.verdict !== 'other-outcome') leftOut[part.verdict]++;
+  }
+  const causes = Array.from(refused, ([setting, count]) => `${setting} would refuse ${count} of the records`);
+  const refusal =
+    causes.length === 0 ? undefined : `${causes.join(', and ')}; change the settings of the topic first`;
+  return { records, planned, leftOut, gaps, rules, refusal };
+}
+
 /** `entries` belong to one topic. Rejects with a KafkaClientError only before the first record is sent. */
 export async function produceKept(
   reader: KeptReader,
   entries: readonly ListedKeptEntry[],
   outcomes: readonly KeptOutcome[],
+  choice: RewriteOptions = {},
 ): Promise<KeptProduction> {
   const { cluster } = reader;
   const { topic } = entries[0]!;
@@ -47,22 +88,18 @@ export async function produceKept(
     acks: -1,
     codec: 'none',
     codecs: reader,
+    compressesLargeRecords: true,
     deliveryTimeoutMs: cluster.retryTimeoutMs,
   } as const;
   const producer = await Producer.open(cluster, topic, options);
-  const homeOf = await homePartitions(cluster, topic, producer.partitions.length);
-  const homeless = entries.find(({ partition }) => homeOf(partition) === undefined);
-  if (homeless !== undefined) {
-    const detail = `${topic} has no partition ${homeless.partition}, so nothing was written; add partitions first`;
-    throw new ApiError(errorCode.INVALID_PARTITIONS, topic, detail);
-  }
+  const rules = await KeptTopicRules.read(reader, topic);
+  const order = { ...choice, entries, outcomes, rules, ownProducerId: producer.identity?.producerId };
   const gaps: KeptGap[] = [];
   let failure: KafkaClientError | undefined;
   try {
-    for await (const part of exportKept(reader, entries)) {
+    for await (const part of chooseKept(reader, order)) {
       if (part.kind === 'gap') gaps.push({ place: part.place, problem: part.problem });
-      else if (outcomes.includes(part.outcome))
-        await producer.send(homeOf(part.entry.partition)!, part.record);
+      else if (part.verdict === 'write') await producer.send(part.partition, part.record);
     }
     await producer.flush();
   } catch (error) {

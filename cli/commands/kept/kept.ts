@@ -72,12 +72,14 @@ const produceVerb = (): Command =>
   addOutcomeOptions(
     withConsent(
       withFilters(
-        newClientCommand('produce', 'write the kept records of a topic again, each to its own partition'),
+        newClientCommand('produce', 'write the lost records of a topic again, each to its own partition'),
       ),
     ),
     'write',
   )
     .argument('<topic>', 'name of the topic')
+    .option('--all', 'take all reasons, and replace newer values and tombstones in a compacted topic', false)
+    .option('--include-absent-keys', 'also write the keys whose newer tombstone may have expired', false)
     .option('--allow-missing', 'go on although a broker, the bucket or some records cannot be read', false)
     .action(async (topic: string, options: ClientOptions & KeptProduceOptions) => {
       const { produceCommand } = await import('../../kept/produce.ts');

@@ -111,9 +111,18 @@ export const keptChoiceSchema: Schema<KeptChoice> = schema(
 
 export interface KeptCountQuery {
   readonly topicId: string;
+  readonly toProduce?: boolean;
 }
 
-export const keptCountQuerySchema: Schema<KeptCountQuery> = schema(Type.Object({ topicId }, closed));
+export const keptCountQuerySchema: Schema<KeptCountQuery> = schema(
+  Type.Object(
+    {
+      topicId,
+      toProduce: Type.Optional(flag('Leaves out the records that produceKeptRecords leaves out by default.')),
+    },
+    closed,
+  ),
+);
 
 export interface KeptRecordCount {
   readonly committed: number;
@@ -133,10 +142,19 @@ export const keptRecordCountSchema: Schema<KeptRecordCount> = schema(
 
 export interface KeptProduceBody extends KeptChoice {
   readonly fingerprint: string;
+  readonly all?: boolean;
 }
 
 export const keptProduceBodySchema: Schema<KeptProduceBody> = schema(
-  Type.Object({ topicId, fingerprint, includeUndecided }, closed),
+  Type.Object(
+    {
+      topicId,
+      fingerprint,
+      includeUndecided,
+      all: Type.Optional(flag('Takes all reasons, and replaces newer values and tombstones.')),
+    },
+    closed,
+  ),
 );
 
 export interface KeptProduced {

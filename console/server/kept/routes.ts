@@ -5,7 +5,7 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { destroyKept, gapsAfter } from '../../../client/kept/kept-destroy.ts';
 import { exportKept, type KeptReader } from '../../../client/kept/kept-export.ts';
 import { keptHint, listKept } from '../../../client/kept/kept-list.ts';
-import { countKept, produceKept } from '../../../client/kept/kept-produce.ts';
+import { countKept, planKept, produceKept } from '../../../client/kept/kept-produce.ts';
 import { replacedTopicGaps } from '../../../client/kept/replaced-topics.ts';
 import { recordJson } from '../../../client/record-json.ts';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
@@ -13,7 +13,7 @@ import { nodeCompression } from '../../../common/os/compression.ts';
 import type { KeptOutcome } from '../../../common/protocol/kept/kept-outcome.ts';
 import * as api from '../../api/kept/kept-records.ts';
 import { schema } from '../../api/schema.ts';
-import { problemOf } from '../http/errors.ts';
+import { HttpError, problemOf } from '../http/errors.ts';
 import type { Routes } from '../http/routes.ts';
 import { ownCluster, toTheEnd } from './own-cluster.ts';
 import { chosenRecords, refuseGaps, topicViews } from './views.ts';
@@ -72,6 +72,10 @@ export function keptReadRoutes(routes: Routes): void {
     async handle({ identity, params: { topic }, query, signal }) {
       const cluster = await ownCluster(identity, signal);
       const listing = await chosenRecords(cluster, topic, query);
+      if (query.toProduce === true) {
+        const plan = await planKept(readerOf(cluster), listing.entries, ['committed', 'undecided']);
+        return { ...plan.planned, aborted: plan.records.aborted, gaps: [...listing.gaps, ...plan.gaps] };
+      }
       const { records, gaps } = await countKept(readerOf(cluster), listing.entries);
       return { ...records, gaps: [...listing.gaps, ...gaps] };
     },
@@ -104,9 +108,9 @@ export function keptReadRoutes(routes: Routes): void {
 export function keptChangeRoutes(routes: Routes): void {
   routes.json('POST /topics/:topic/kept-records/produce', {
     operationId: 'produceKeptRecords',
-    summary: 'Write the kept records of a topic again, each to its own partition',
+    summary: 'Write the lost records of a topic again, each to its own partition',
     description:
-      'They stay kept, so a second request writes them a second time. The status is 200 also if it has stopped early.',
+      'They stay kept, so a second request can write them a second time. The status is 200 also if it has stopped early.',
     writes: true,
     params,
     body: api.keptProduceBodySchema,
@@ -115,10 +119,14 @@ export function keptChangeRoutes(routes: Routes): void {
       toTheEnd(identity, async (cluster) => {
         const listing = await chosenRecords(cluster, topic, body);
         refuseGaps(listing.gaps);
+        const choice = { anyReason: body.all === true, replacesNewer: body.all === true };
+        const { refusal } = await planKept(readerOf(cluster), listing.entries, outcomesOf(body), choice);
+        if (refusal !== undefined) throw new HttpError(409, `Nothing was written: ${refusal}.`);
         const { produced, gaps, failure } = await produceKept(
           readerOf(cluster),
           listing.entries,
           outcomesOf(body),
+          choice,
         );
         if (failure !== undefined && produced === 0 && !failure.retriable) throw failure;
         return {

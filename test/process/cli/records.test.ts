@@ -115,6 +115,15 @@ test('consumes from each kind of start position', async () => {
   assert.match(beyond.stderr, /^caudal: \S+ has no offset 6; it has 0 to 5\n$/);
 });
 
+test('splits batches to the limit of the topic, and compresses a large record of an export', async () => {
+  const topic = await newTopic();
+  await done(['topic', 'alter', topic, '-c', 'max.message.bytes=1000']);
+  const values = Array.from({ length: 21 }, (_, at) => `${at}`.padEnd(at === 10 ? 5_000 : 200, '.'));
+  const input = values.map((value) => JSON.stringify({ value })).join('\n');
+  const { stdout, stderr } = await caudal(['produce', topic, '--format', 'json', '-o', 'json'], { input });
+  assert.deepEqual([stderr, stdout], ['', `${JSON.stringify({ topic, records: values.length })}\n`]);
+});
+
 test('reports records that cannot be delivered, with exit code 1', async () => {
   const topic = await newTopic();
   await done(['topic', 'alter', topic, '-c', 'max.message.bytes=1000']);

@@ -93,6 +93,7 @@ test('a failback exports the records that the standby lacks, and both clusters r
     /The clusters are equal/,
   );
   assert.equal(await first.run('kept export orders --format json'), readFileSync(file, 'utf8'));
+  assert.match(await first.run('kept produce orders --dry-run'), /mirror-cut[^]*This writes [1-9]/);
   await first.run('produce orders --format json --keep-partition', readFileSync(file, 'utf8'));
 
   assert.match(await standby.run('mirror start dr --yes'), /No record is cut/);

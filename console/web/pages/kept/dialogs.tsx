@@ -33,16 +33,18 @@ interface ReadingProps extends Omit<KeptDialogProps, 'onPartial'> {
   readonly label: string;
   /** The command that goes on although records are missing, without its topic. */
   readonly command: string;
+  readonly toProduce?: boolean;
   readonly run: (includeUndecided: boolean) => Promise<void>;
   readonly children: ComponentChildren;
 }
 
 /** Reads all records first. So missing rights and unreadable records show before the action begins. */
-function ReadingDialog({ topic, title, label, command, run, onClose, children }: ReadingProps): JSX.Element {
+function ReadingDialog(props: ReadingProps): JSX.Element {
+  const { topic, title, label, command, toProduce = false, run, onClose, children } = props;
   const [includeUndecided, setIncludeUndecided] = useState(false);
   const { data, error } = usePoll('GET /topics/:topic/kept-records/count', {
     params: { topic: topic.name },
-    query: { topicId: topic.topicId },
+    query: { topicId: topic.topicId, toProduce },
     everyMs: 0,
   });
   const count = data ? data.committed + (includeUndecided ? data.undecided : 0) : 0;
@@ -120,13 +122,15 @@ export function KeptProduceDialog({ topic, onClose, onPartial }: KeptDialogProps
       {...{ topic, run, onClose }}
       title="Produce the kept records again"
       label="Produce"
+      toProduce
       command="caudal kept produce --allow-missing"
     >
       <p>
-        Each record goes to the end of its own partition of {name}, and consumers get it again. In a compacted
-        topic, it replaces a newer value of its key.
+        Each lost record goes to the end of its own partition of {name}, and consumers get it again. In a
+        compacted topic, it is left out if its key may have a newer value or a tombstone.{' '}
+        <code>caudal kept produce --dry-run</code> shows what is left out.
       </p>
-      <p>The records stay kept. If you repeat this, they are written a second time.</p>
+      <p>The records stay kept. If you repeat this, they can be written a second time.</p>
     </ReadingDialog>
   );
 }

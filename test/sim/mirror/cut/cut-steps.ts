@@ -88,7 +88,7 @@ export async function exported(side: MirrorSide, { cuts }: MirrorCutPlan): Promi
     const removal = await countRemoval(reader, cut);
     count += removal.recordCount;
     for await (const { value } of removedRecords(reader, removal))
-      values.push(new TextDecoder().decode(value!));
+      values.push(new TextDecoder().decode(value ?? undefined));
   }
   assert.equal(count, values.length, 'the plan counts the records of the export');
   return values;
