@@ -60,12 +60,17 @@ import { quorumRoutes } from '../server/cluster/quorum-routes.ts';
 import { noObserver } from '../server/request-observer.ts';
 import { voterForwardingRoutes } from '../server/cluster/voter-forwarding.ts';
 import { voterRoutes } from '../server/cluster/voter-routes.ts';
-import { earlySkip, type EarlySkipOptions } from './early-skip.ts';
 import { type PeerNetworks, peerNetworks } from './peer-networks.ts';
 import { deleteTopicsApi } from '../../common/protocol/generated/delete-topics.ts';
 import { unlessRefused } from '../server/api/topics/delete-topics.ts';
 import { keepingError } from '../core/controller/topics/topic-undeletion.ts';
 import type { ApiError } from '../core/controller/api-error.ts';
+
+export interface ElectedNode extends Pick<ClusterNodeOptions, 'ports' | 'loaded'> {
+  readonly place: FolderPlace;
+  readonly configs: ConfigCache;
+  readonly quorum: QuorumMetadata;
+}
 
 export interface ClusterNodeOptions {
   readonly ports: BrokerPorts;
@@ -81,7 +86,7 @@ export interface ClusterNodeOptions {
   readonly hasExisted?: boolean;
   /** Founds the cluster from the bucket, in place of an empty one. */
   readonly restore?: RestoreFounder | undefined;
-  readonly onElected?: ((node: EarlySkipOptions) => void) | undefined;
+  readonly onElected?: ((node: ElectedNode) => void) | undefined;
   /** Resolves when the process must stop, even if it still waits for other nodes. */
   readonly ending: Promise<unknown>;
   readonly onFatal: (error: Error) => void;
@@ -255,13 +260,9 @@ export class ClusterNode {
     this.#options.onWait?.(() => leaderProblem(node) ?? 'the metadata is not complete yet');
     let isStarting = true;
     void ending.then(() => (isStarting ? close() : undefined));
-    const skipBeforeBrokersServe = earlySkip(
-      { ports, loaded, place, configs, quorum },
-      this.#options.onElected,
-    );
     upkeep.start();
     const removedTopics = await quorum.start((isActive) => {
-      if (isActive && !isClosing) skipBeforeBrokersServe();
+      if (isActive && !isClosing) this.#options.onElected?.({ ports, loaded, place, configs, quorum });
       for (const part of [controller.sessions, ...workers]) {
         // A node can be elected while it closes. Timers that began then would keep the process alive.
         if (isActive && !isClosing) part.begin();

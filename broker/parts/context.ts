@@ -1,16 +1,14 @@
 // What all parts of a broker share: ports, settings, storage, and the link to the cluster. `openContext` opens them.
 
 import { type BrokerId, brokerId } from '../../common/base/brand.ts';
-import type { ClusterNode } from '../cluster/cluster-node.ts';
+import type { ClusterNode, ElectedNode } from '../cluster/cluster-node.ts';
 import type { LoadedConfig } from '../config.ts';
 import { ConfigCache, type ConfigOwner } from '../core/config/config-cache.ts';
 import type { BrokerConfig } from '../core/config/config-tables.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { unknownLocation } from '../core/placement/location.ts';
-import { type ClusterLink, openOwnMetadata, type OwnMetadataOptions } from '../host/cluster-link.ts';
-import type { FolderPlace } from '../../common/port/disk.ts';
+import { type ClusterLink, openOwnMetadata } from '../host/cluster-link.ts';
 import type { ControllerGate } from '../host/controller/controller-gate.ts';
-import { ProducerIdSkip } from '../host/controller/producer-id-skip.ts';
 import { InternalTopics } from '../host/coordinator/internal-topics.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import { onDemand } from '../host/on-demand.ts';
@@ -24,7 +22,6 @@ import type { Conversions } from '../server/conversions.ts';
 import { ClientQuotas } from '../server/quota/client-quotas.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
 import type { FeatureCommandRoutes } from '../server/api/admin-dependencies.ts';
-import type { EarlySkipOptions } from '../cluster/early-skip.ts';
 import type { RestoreFounder } from '../host/formation/formation.ts';
 
 export interface BrokerOptions {
@@ -54,8 +51,6 @@ export interface FolderRestoreOptions extends BrokerOptions {
   /** Gets a function that describes the progress, and undefined at the end. */
   readonly onProgress: (progress: (() => string) | undefined) => void;
 }
-
-export type ElectedNode = EarlySkipOptions;
 
 /** The work of features that comes before any part exists. */
 export interface OpeningSteps {
@@ -126,24 +121,6 @@ function lateConversions({
 /** The only broker of a cluster is always its controller. */
 export const isActiveController = ({ node }: BrokerContext): boolean => node?.quorum?.isHere ?? true;
 
-/** Opens the metadata of the only broker of a cluster. */
-async function openAlone(
-  { config }: LoadedConfig,
-  place: FolderPlace,
-  options: OwnMetadataOptions,
-): Promise<ClusterLink> {
-  const snapshotBytes = config.metadataLogMaxRecordBytesBetweenSnapshots;
-  const cluster = await openOwnMetadata({ ...options, snapshotBytes });
-  const skip = new ProducerIdSkip(
-    options.ports.disk,
-    options.logDirectory,
-    place,
-    config.caudalRemoteUrl !== '',
-  );
-  await skip.run(cluster.controller, cluster.metadata.image());
-  return cluster;
-}
-
 /** The start fills in the other fields when it knows them. */
 const ownerOf = (loaded: LoadedConfig): { -readonly [Field in keyof ConfigOwner]: ConfigOwner[Field] } => ({
   brokerId: brokerId(loaded.config.nodeId),
@@ -197,10 +174,11 @@ export async function openContext(
     configs,
     openMetadata: (identity, withoutReserve, place) =>
       node === undefined
-        ? openAlone(loaded, place, {
+        ? openOwnMetadata({
             ...identity,
             ports,
             logDirectory: directory,
+            snapshotBytes: loaded.config.metadataLogMaxRecordBytesBetweenSnapshots,
             withoutReserve,
             owner,
             onFatal,

@@ -25,6 +25,8 @@ export interface ControllerView {
   readonly formingBrokers: number | undefined;
   /** The disk of this node ignores upper and lower case in names. */
   readonly diskIgnoresCase: boolean;
+  /** This controller began with an empty log, or has assigned the last block of producer ids. */
+  readonly knowsProducerIds: boolean;
   readonly now: WallMs;
   /** Offset that the first record of this decision will have. */
   readonly nextOffset: Offset;

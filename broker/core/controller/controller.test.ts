@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { brokerOne, carryOut, creation, registration, uuid } from '../../../test/sim/metadata/images.ts';
-import { offset, type BrokerId } from '../../../common/base/brand.ts';
+import { offset, type BrokerId, type WallMs } from '../../../common/base/brand.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { emptyImage, type MetadataImage } from '../metadata/image.ts';
@@ -154,6 +154,21 @@ test('producer id blocks are consecutive; a stale broker epoch and an unregister
   assert.deepEqual(ask(1, 0), ['STALE_BROKER_EPOCH', -1, 0]);
   assert.deepEqual(ask(9, 0), ['BROKER_ID_NOT_REGISTERED', -1, 0]);
   assert.deepEqual(ask(1, epoch), ['NONE', 2000, 1000]);
+});
+
+test('producer ids rise and stay in their range through five elections a day for 30 years', () => {
+  const fixture = new Fixture(1);
+  const command = { brokerId: broker(1), brokerEpoch: 0 };
+  // A cluster with a mirror may begin here.
+  let nextProducerId = 2 ** 32 + 2 ** 33;
+  for (let election = 0; election < 55_000; election++) {
+    const image = { ...fixture.image, nextProducerId };
+    const controller = new Controller({ brokerId: broker(1), staticConfigs: new Map() }, image);
+    const { response } = controller.decide('allocateProducerIds', command, election as WallMs);
+    assert.ok(response.producerIdStart > nextProducerId);
+    nextProducerId = response.producerIdStart + response.producerIdLen;
+  }
+  assert.ok(nextProducerId < 2 ** 34 - 1, String(nextProducerId));
 });
 
 test('a leader change raises the leader epoch and the partition epoch; other changes raise only the partition epoch', () => {

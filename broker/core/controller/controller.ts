@@ -76,10 +76,8 @@ import {
 } from './topics/partition-growth.ts';
 import {
   decideProducerIds,
-  decideProducerIdSkip,
   type AllocateProducerIdsCommand,
   type AllocateProducerIdsResult,
-  type ProducerIdSkipCommand,
 } from './producer-ids.ts';
 import { decideQuotaChange } from './quota-change.ts';
 import { decideReassignment } from './reassignment.ts';
@@ -125,7 +123,6 @@ export type ControllerCommands = FeatureCommands & {
   createAcls: { command: readonly AccessControlEntryRecord[]; response: readonly ApiError[] };
   deleteAcls: { command: readonly CodedAclFilter[]; response: readonly DeleteAclsResult[] };
   allocateProducerIds: { command: AllocateProducerIdsCommand; response: AllocateProducerIdsResult };
-  skipProducerIds: { command: ProducerIdSkipCommand; response: true };
   registerBroker: { command: RegisterBrokerCommand; response: RegisterBrokerResult };
   unregisterBroker: { command: UnregisterBrokerCommand; response: ApiError };
   registerController: { command: ControllerRegistrationRequest; response: ApiError };
@@ -160,7 +157,6 @@ const handlers: CommandHandlers<ControllerCommands> = {
   createAcls: decideAclCreation,
   deleteAcls: decideAclDeletion,
   allocateProducerIds: decideProducerIds,
-  skipProducerIds: decideProducerIdSkip,
   registerBroker: decideBrokerRegistration,
   unregisterBroker: decideBrokerRemoval,
   registerController: decideControllerRegistration,
@@ -190,6 +186,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
   /** Offsets of the last changes of brokers. For changes before this controller began, the offset of its first image is enough. */
   readonly #registrationOffsets = new Map<BrokerId, Offset>();
   readonly #firstOffset: Offset;
+  #knowsProducerIds: boolean;
 
   /** `owner` is the broker that runs this controller; `image` is the state from the committed records. */
   constructor(owner: ConfigOwner, image: MetadataImage) {
@@ -197,6 +194,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
     this.#owner = owner;
     this.#image = image;
     this.#firstOffset = image.lastContainedOffset;
+    this.#knowsProducerIds = image.lastContainedOffset < 0 && image.nextProducerId === 0;
   }
 
   /**
@@ -220,6 +218,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
       firstCredentials: this.#owner.firstCredentials ?? [],
       formingBrokers: this.#owner.formingBrokers,
       diskIgnoresCase: this.#owner.diskIgnoresCase ?? false,
+      knowsProducerIds: this.#knowsProducerIds,
       now,
       nextOffset: offsetAdd(nextOffset, first.length),
       registrationOffset: (id) => this.#registrationOffsets.get(id) ?? this.#firstOffset,
@@ -235,6 +234,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
   apply(record: MetadataRecord, offset: Offset): void {
     this.#delta ??= new MetadataDelta(this.#image);
     this.#delta.apply(record, offset);
+    if (record.type === 'ProducerIdsRecord') this.#knowsProducerIds = record.value.brokerId >= 0;
   }
 
   takeUpdate(): ImageUpdate {

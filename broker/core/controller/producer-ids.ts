@@ -1,17 +1,20 @@
 // Brokers get producer ids in blocks, so that InitProducerId needs no write to the metadata log. When a broker stops, the rest of
 // its block is never used: a producer id must never be assigned twice.
 //
+// Nothing tells a controller that its metadata is a restored snapshot, which has forgotten the ids of running
+// producers. So each controller skips a random number of ids before its first block.
+//
 // A cluster with mirrors skips to a random place among the high ids. Its producers share logs with those of other clusters: a producer of
 // the source cluster keeps its id when it follows a failover, and two clusters may forward writes to one source. If two producers had the
 // same id, the log could take a batch of one for a retry of the other, and drop it.
 
-import type { BrokerId, WallMs } from '../../../common/base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import type { Decision } from '../../../common/base/machine.ts';
 import { producerIdsRecord } from '../../../common/protocol/generated/record/producer-ids-record.ts';
 import { mirrorVersion } from '../metadata/features.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
-import { skippedProducerIdsRecord } from '../metadata/feature-records/restore-state.ts';
+import { producerIdSkipAfter } from '../partition/producer-id-ranges.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 
@@ -27,10 +30,19 @@ export const lowestProducerId = ({ features }: Pick<MetadataImage, 'features'>):
   (features.get(mirrorVersion) ?? 0) > 0 ? highIdsStart : 0;
 
 /** The controller has no source of randomness, but each process of a broker has a random id. */
-function randomHighId(incarnationId: string): number {
-  let block = 0;
-  for (const character of incarnationId) block = (block * 131 + character.charCodeAt(0)) % highBlocks;
-  return highIdsStart + block * producerIdBlockSize;
+function randomBelow(count: number, { image, now }: ControllerView, brokerId: BrokerId): number {
+  let value = Math.floor(now);
+  for (const character of image.brokers.get(brokerId)!.incarnationId)
+    value = (value * 131 + character.charCodeAt(0)) % count;
+  return value;
+}
+
+function blockStart(view: ControllerView, brokerId: BrokerId): number {
+  const next = view.image.nextProducerId;
+  if (next < lowestProducerId(view.image))
+    return highIdsStart + randomBelow(highBlocks, view, brokerId) * producerIdBlockSize;
+  const skip = producerIdSkipAfter(next);
+  return view.knowsProducerIds ? next : next + skip + randomBelow(skip, view, brokerId);
 }
 
 export interface AllocateProducerIdsCommand {
@@ -51,30 +63,12 @@ export function decideProducerIds(
   if (error !== undefined) {
     return { records: [], response: { ...error, producerIdStart: -1, producerIdLen: 0 } };
   }
-  const { image } = view;
-  const start =
-    image.nextProducerId >= lowestProducerId(image)
-      ? image.nextProducerId
-      : randomHighId(image.brokers.get(brokerId)!.incarnationId);
+  const start = blockStart(view, brokerId);
   const value = producerIdsRecord({ brokerId, brokerEpoch, nextProducerId: start + producerIdBlockSize });
   return {
     records: [{ type: 'ProducerIdsRecord', value }],
     response: { ...noError, producerIdStart: start, producerIdLen: producerIdBlockSize },
   };
-}
-
-export interface ProducerIdSkipCommand {
-  readonly countMin: number;
-}
-
-/** For a cluster that may be a copy. Its original may have skipped too, so the clock varies the number of ids. */
-export function decideProducerIdSkip(
-  { image }: ControllerView,
-  { countMin }: ProducerIdSkipCommand,
-  now: WallMs,
-): Decision<MetadataRecord, true> {
-  const count = countMin + (Math.floor(now) % countMin);
-  return { records: [skippedProducerIdsRecord(image, count)], response: true };
 }
 
 /** Rejects a stale broker epoch: the broker has registered again since. */

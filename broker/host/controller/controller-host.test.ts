@@ -160,15 +160,15 @@ test('limits the records of a group, but never splits a command', async () => {
   await host.close();
 });
 
-test('a skip of producer ids that the log has refused comes before the next allocation, and only once', async () => {
+test('after refused appends, the next block of producer ids still follows a skip, and only that block', async () => {
   const log = new FlakyLog();
   const { host, metadata } = hostOn(log);
   const { name, command } = registration(new Prng(1));
   await host.propose(name, command);
   const broker = { brokerId: brokerOne, brokerEpoch: metadata.image().brokers.get(brokerOne)!.epoch };
   log.failing = () => true;
-  await assert.rejects(host.propose('skipProducerIds', { countMin: 1_000_000 }), ProposalError);
-  await assert.rejects(host.propose('allocateProducerIds', broker), ProposalError);
+  for (let attempt = 0; attempt < 2; attempt++)
+    await assert.rejects(host.propose('allocateProducerIds', broker), ProposalError);
   log.failing = () => false;
   const { producerIdStart } = await host.propose('allocateProducerIds', broker);
   assert.ok(producerIdStart >= 1_000_000, String(producerIdStart));

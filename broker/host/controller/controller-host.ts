@@ -6,7 +6,7 @@
 //
 // A failed append discards the controller's state. The next state starts from the committed image, which equals a replay of the log
 // (images never change). All commands that were applied but not committed are answered with the error. If only the offsets were wrong,
-// they are decided again. A skip of producer ids that has failed is repeated before the next allocation.
+// they are decided again.
 
 import { offsetAdd, type Offset } from '../../../common/base/brand.ts';
 import {
@@ -17,7 +17,6 @@ import {
 } from '../../core/controller/controller.ts';
 import type { ConfigOwner } from '../../core/config/config-cache.ts';
 import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
-import { copyProducerIdJump } from '../../core/metadata/feature-records/restore-state.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { CommitLog } from '../metadata-log/commit-log.ts';
@@ -59,7 +58,6 @@ export class ControllerHost implements ControllerGate {
   #flushing: Promise<void> | undefined;
   #closed = false;
   #failed = false;
-  #owesSkip = false;
 
   constructor(options: ControllerHostOptions) {
     this.#options = options;
@@ -82,15 +80,6 @@ export class ControllerHost implements ControllerGate {
       }
       if (this.#waiting.length >= proposalsMax) {
         return reject(new ProposalError('queue-full', `${proposalsMax} commands wait for the metadata log`));
-      }
-      if (name === 'allocateProducerIds' && this.#owesSkip) {
-        this.#owesSkip = false;
-        // If the skip fails again, so does each command behind it.
-        this.#decide(
-          'skipProducerIds',
-          { countMin: copyProducerIdJump },
-          { resolve: () => undefined, reject },
-        );
       }
       this.#decide(name, command, { resolve, reject });
       this.#flushing ??= this.#flush();
@@ -116,10 +105,7 @@ export class ControllerHost implements ControllerGate {
       records,
       update: this.#controller.takeUpdate(),
       answer: () => caller.resolve(response),
-      refuse: (error) => {
-        if (name === 'skipProducerIds') this.#owesSkip = true;
-        caller.reject(error);
-      },
+      refuse: caller.reject,
       decideAgain: () => this.#decide(name, command, caller),
     });
   }

@@ -1,8 +1,9 @@
-// A cluster without a bucket is restored from snapshots of its disks. A producer that got its id after the snapshots keeps running.
+// A cluster is restored from snapshots of its disks. A producer that got its id after the snapshots keeps running.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
@@ -20,7 +21,9 @@ interface RestoredSite {
 const variants = [
   'nothing else happens',
   'the original has rebooted',
-  'the snapshots are from a release without the file of the place',
+  'it is rolled back in place',
+  'it is rolled back to the time before its first producer',
+  'it has a bucket, and the original has rebooted',
   'it gets its first bucket',
 ] as const;
 
@@ -29,33 +32,38 @@ async function assertRestoreLosesNoWrite(
   variant: (typeof variants)[number],
 ): Promise<void> {
   const { world, machines, client, start } = site;
-  await client.produce('orders', ['first']);
+  const first = variant.includes('first producer') ? [] : ['first'];
+  if (first.length > 0) await client.produce('orders', first);
+  if (variant.includes('has a bucket')) await takeRestorePoint(client.cluster);
   await world.sleep(5_000);
-  if (variant === 'the snapshots are from a release without the file of the place')
-    for (const { disk } of machines) disk.remove('/data/caudal-place');
   const snapshots = machines.map(({ disk }) => disk.survivor(world.prng, {}, 'everything'));
   for (const machine of machines)
-    if (variant === 'the original has rebooted') {
+    if (variant.endsWith('the original has rebooted')) {
       machine.cutPower();
       machine.powerOn('everything');
     } else machine.kill();
   await start();
   const old = await client.cluster.retry(() => client.producer('orders'));
-  for (const machine of machines) machine.cutPower();
   if (variant === 'it gets its first bucket') world.addBucket();
-  for (const [at, machine] of machines.entries()) machine.powerOn('everything', snapshots[at]);
+  for (const [at, machine] of machines.entries())
+    if (variant.includes('rolled back')) machine.rollBack(snapshots[at]!);
+    else {
+      machine.cutPower();
+      machine.powerOn('everything', snapshots[at]);
+    }
   await start();
   // One of these producers asks the broker that gave the old id.
   for (const value of ['a', 'b', 'c']) await client.produce('orders', [value]);
   const timestamp = machines[0]!.clock.wall();
   await old.send(0, { key: null, value: Buffer.from('old'), headers: [], timestamp });
   await old.flush();
-  assert.deepEqual(await client.read('orders'), ['first', 'a', 'b', 'c', 'old']);
+  assert.deepEqual(await client.read('orders'), [...first, 'a', 'b', 'c', 'old']);
 }
 
 for (const variant of variants) {
   test(`a restored broker does not give the producer ids of its original if ${variant}`, async () => {
     const world = new SimWorld(1);
+    if (variant.includes('has a bucket')) world.addBucket();
     const machine = world.machine('10.0.0.1');
     const client = new SimClient(world.machine('10.0.0.9'), machine);
     const start = (): Promise<unknown> => startBroker(machine, {});
@@ -68,6 +76,7 @@ for (const variant of variants) {
   test(`a restored cluster does not give the producer ids of its original if ${variant}`, async () => {
     const cluster = new ClusterOfThree(1);
     const { world, machines, client } = cluster;
+    if (variant.includes('has a bucket')) world.addBucket();
     await world.run(async () => {
       await cluster.startAll();
       await cluster.create('orders', 1);
@@ -76,22 +85,14 @@ for (const variant of variants) {
   });
 }
 
-test('a restart in the same place skips no producer ids, and neither does the one after a reboot', async () => {
+test('a new broker counts its producer ids from 0, and a reboot without a new producer uses none', async () => {
   const world = new SimWorld(1);
   const machine = world.machine('10.0.0.1');
-  const nextId = async (): Promise<number> => {
-    const broker = await startBroker(machine, {});
-    const { nextProducerId } = broker.metadata.image();
-    await broker.stop();
-    machine.kill();
-    return nextProducerId;
-  };
   await world.run(async () => {
-    assert.deepEqual([await nextId(), await nextId()], [0, 0]);
+    await startBroker(machine, {});
+    await new SimClient(world.machine('10.0.0.9'), machine).produce('orders', ['first']);
     machine.cutPower();
     machine.powerOn('everything');
-    const skipped = await nextId();
-    assert.ok(skipped >= 1_000_000);
-    assert.equal(await nextId(), skipped);
+    assert.equal((await startBroker(machine, {})).metadata.image().nextProducerId, 1_000);
   });
 });

@@ -131,6 +131,13 @@ export class SimMachine {
     this.#world.network.onPowerBack(this.address);
   }
 
+  /** Puts older files in the place of the present ones. Boot id, device and inode stay, so nothing shows it. */
+  rollBack(snapshot: SimDisk): void {
+    this.cutPower();
+    this.#boots--;
+    this.powerOn('everything', snapshot);
+  }
+
   /** Gives a machine whose process was killed an empty disk. */
   replaceDisk(): void {
     this.#end();

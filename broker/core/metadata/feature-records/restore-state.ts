@@ -108,7 +108,7 @@ export const recoverySkips = 20;
 /** The lost cluster may have assigned more producer ids after its last point. So each restore skips this many ids. */
 export const producerIdJump = 100_000_000;
 
-/** The same for a copy of the data folders. */
+/** The same for each of the `recoverySkips`. */
 export const copyProducerIdJump = 1_000_000;
 
 /** The number of restores that this cluster, or any other one from its points, has had before and with its own restore. */

@@ -4,11 +4,11 @@
 // See `docs/internals/object-storage.md#a-copy-of-the-data-folders`.
 
 import { ProposalError } from '../../../host/controller/controller-gate.ts';
-import type { ElectedNode } from '../../../parts/context.ts';
+import type { OpeningSteps } from '../../../parts/context.ts';
 import { FolderProof } from './folder-proof.ts';
 import { epochSkipOf } from '../rules/epoch-skip.ts';
 
-export function skipAtElection({ ports, loaded, place, configs, quorum }: ElectedNode): void {
+export const skipAtElection: OpeningSteps['onElected'] = ({ ports, loaded, place, configs, quorum }) => {
   const ownerName = loaded.config.caudalRemoteOwnerName;
   const directory = loaded.dataDirectories[0]!;
   const proof = new FolderProof({ disk: ports.disk, directory, place, ownerName, incarnationId: undefined });
@@ -18,4 +18,4 @@ export function skipAtElection({ ports, loaded, place, configs, quorum }: Electe
   quorum.propose('noteRestorePoint', skip).catch((error: unknown) => {
     if (!(error instanceof ProposalError)) throw error;
   });
-}
+};

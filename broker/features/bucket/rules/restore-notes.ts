@@ -14,7 +14,6 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { storedTopics } from '../../../core/metadata/topics.ts';
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import {
-  copyProducerIdJump,
   epochAfterTakeover,
   generationOf,
   producerIdJump,
@@ -26,6 +25,7 @@ import {
   skippedProducerIdsRecord,
   unusedEpochRecord,
 } from '../../../core/metadata/feature-records/restore-state.ts';
+import { producerIdSkipAfter } from '../../../core/partition/producer-id-ranges.ts';
 import { apiError, noError } from '../../../core/controller/api-error.ts';
 import type { ControllerView } from '../../../core/controller/controller-view.ts';
 
@@ -55,10 +55,9 @@ export function decidePointNote(
   if (state.begun !== begun || state.skippedFor === changes.skippedFor)
     return { records: [], response: false };
   const jumps = takeback === undefined ? [] : jumpRecords(image, takeback);
-  const ofCopy =
-    inheritance === undefined
-      ? []
-      : [...skippedEpochRecords(image), skippedProducerIdsRecord(image, copyProducerIdJump), ...inheritance];
+  // The next controller may run release 0.3.0, which relies on this skip of producer ids.
+  const ids = skippedProducerIdsRecord(image, producerIdSkipAfter(image.nextProducerId));
+  const ofCopy = inheritance === undefined ? [] : [...skippedEpochRecords(image), ids, ...inheritance];
   return { records: [...restoreStateRecords(changes), ...jumps, ...ofCopy], response: true };
 }
 
