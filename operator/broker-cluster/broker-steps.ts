@@ -31,6 +31,7 @@ const otherSettings: ReadonlySet<string> = new Set([
   'caudal.remote.restore',
   'caudal.remote.restore.takeover',
   'caudal.remote.stop.wait.ms',
+  'caudal.remote.volumes.id',
   'controller.quorum.bootstrap.servers',
   'node.id',
   'broker.drain',

@@ -107,6 +107,7 @@ const balanceConfigs = [
   'caudal.remote.clone.endpoint',
   'caudal.remote.clone.region',
   'caudal.remote.clone.credentials',
+  'caudal.remote.volumes.id',
   'caudal.remote.owner.name',
   'caudal.remote.heartbeat.ms',
   'caudal.remote.credentials',

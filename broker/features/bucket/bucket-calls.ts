@@ -82,7 +82,7 @@ export class BucketCalls {
     return this.deleteNote(key);
   }
 
-  /** Deletes a file without records: an invalidation, a term, or a test object. */
+  /** Deletes a file without records: an invalidation, a term, a heartbeat, or a test object. */
   async deleteNote(key: string): Promise<void> {
     await this.#hooks?.beforeChange(key);
     return this.#call('delete', () => this.#store.delete(key));
@@ -99,6 +99,13 @@ export class BucketCalls {
       yield listed;
       page = listed.next;
     } while (page !== undefined);
+  }
+
+  /** Only for a prefix with few keys. */
+  async keys(prefix: string): Promise<string[]> {
+    const keys: string[] = [];
+    for await (const { objects } of this.pages({ prefix })) keys.push(...objects.map(({ key }) => key));
+    return keys;
   }
 
   /** Lists the objects of a partition that end after `offset`, page by page. Keys of another form are left out. */

@@ -12,8 +12,8 @@ const restMs = 10_000;
 const attempts = 3;
 
 export class BucketCheck {
-  /** The key of the test object. */
-  readonly key: string;
+  /** Only this broker uses the keys that begin with it. */
+  readonly prefix: string;
   /** True once the first test has ended, with or without success. */
   isTested = false;
   /** The reason why the last test has failed. Undefined before the first test, and after a successful one. */
@@ -29,11 +29,10 @@ export class BucketCheck {
   /** True from the request for a test until a test succeeds. */
   #isAsked = false;
 
-  /** Only this broker uses the keys that begin with `key`. */
-  constructor(calls: BucketCalls, ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>, key: string) {
+  constructor(calls: BucketCalls, ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>, prefix: string) {
     this.#calls = calls;
     this.#ports = ports;
-    this.key = key;
+    this.prefix = prefix;
   }
 
   /** Requests a test after a failed request, unless the error concerns only one object or only this moment. */
@@ -82,14 +81,14 @@ export class BucketCheck {
 
   async #test(): Promise<void> {
     const calls = this.#calls;
-    const key = this.key;
+    // The key changes each hour, because some servers limit the versions of one key.
+    const key = `${this.prefix}${Math.floor(this.#ports.clock.wall() / 3_600_000)}.txt`;
     const content = new TextEncoder().encode('A broker of Caudal tests its bucket.\n');
     const crc = this.#ports.crc32c(content, 0, content.length);
     await calls.retry(attempts, async () => {
       await calls.put(key, [content], crc).catch(async (error: unknown) => {
         // Some servers deny a put if the bucket is missing. A list then fails with the real cause.
-        if (error instanceof ObjectStoreError && error.code === 'denied')
-          await calls.pages({ prefix: key }).next();
+        if (error instanceof ObjectStoreError && error.code === 'denied') await calls.keys(key);
         throw error;
       });
       const read = new Uint8Array(content.length);
@@ -97,19 +96,19 @@ export class BucketCheck {
       if (read.some((byte, at) => byte !== content[at]))
         throw new ObjectStoreError('other', 'the bucket returns other bytes than it has got');
     });
-    await calls.retry(attempts, () => this.#probe(content, (crc ^ 1) >>> 0));
-    await calls.retry(attempts, async () => {
-      for await (const { objects } of calls.pages({ prefix: key }))
-        if (objects.some((one) => one.key === key)) return;
+    await calls.retry(attempts, () => this.#probe(key, content, (crc ^ 1) >>> 0));
+    const keys = await calls.retry(attempts, async () => {
+      const listed = await calls.keys(this.prefix);
+      if (listed.includes(key)) return listed;
       throw new ObjectStoreError('other', 'the bucket does not list a new object');
     });
-    await calls.retry(attempts, () => calls.deleteNote(key));
+    for (const one of keys) await calls.retry(attempts, () => calls.deleteNote(one));
   }
 
   /** Finds out if the server rejects a put whose checksum is wrong. */
-  async #probe(content: Uint8Array, wrongCrc: number): Promise<void> {
+  async #probe(key: string, content: Uint8Array, wrongCrc: number): Promise<void> {
     try {
-      await this.#calls.put(this.key, [content], wrongCrc, true);
+      await this.#calls.put(key, [content], wrongCrc, true);
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || (error.code !== 'checksum' && error.code !== 'other'))
         throw error;

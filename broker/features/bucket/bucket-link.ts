@@ -68,7 +68,7 @@ export class BucketLink {
       beforeChange: (key) => this.#requireOwnership(key),
       onFailure: (error) => this.check.onFailure(error),
     });
-    this.check = new BucketCheck(this.calls, ports, `${clusterPrefix(clusterId)}tests/${nodeId}.txt`);
+    this.check = new BucketCheck(this.calls, ports, `${clusterPrefix(clusterId)}tests/${nodeId}.`);
     // The listing makes only one attempt, because the put or delete that waits for it has its own retries.
     this.ownership = new Ownership({
       ports,
@@ -113,7 +113,7 @@ export class BucketLink {
 
   async #requireOwnership(key: string): Promise<void> {
     // The test object has no records, so any cluster may test the bucket.
-    if (key === this.check.key) return;
+    if (key.startsWith(this.check.prefix)) return;
     await this.ownership.refresh();
     const { clusterId } = this.#options;
     const { problem, ownsPoints, mayChange } = this.ownership;
@@ -121,7 +121,7 @@ export class BucketLink {
     if (ownsPoints && parseTermKey(clusterId, key) !== undefined) return;
     if (problem !== undefined) throw new ObjectStoreError('denied', problem.message);
     // A restore must see that this cluster is alive, also during that wait.
-    if (!mayChange && key !== heartbeatKey(clusterId))
+    if (!mayChange && !key.startsWith(heartbeatKey(clusterId)))
       throw new ObjectStoreError(
         'unavailable',
         'the cluster first makes sure that no copy of it uses the bucket',

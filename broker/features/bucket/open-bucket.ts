@@ -34,9 +34,9 @@ const invalidationAttempts = 3;
 
 function linkOf(options: OpenBucketOptions): BucketLink {
   const { ports, storage, config, incarnationId } = options;
-  const { caudalRemoteHeartbeatMs: heartbeatMs, caudalRemoteOwnerName: ownerName } = config();
+  const heartbeatMs = config().caudalRemoteHeartbeatMs;
   const { directory } = storage.store.context;
-  const folder = { disk: ports.disk, directory, place: storage.place, ownerName, incarnationId };
+  const folder = { disk: ports.disk, directory, place: storage.place, config: config(), incarnationId };
   return new BucketLink({ ...options, ...storage.identity, heartbeatMs, folder });
 }
 

@@ -36,6 +36,7 @@ export const tokensVariable = 'BROKER_ADMIN_TOKEN_FILE';
 /** Sets `caudal.remote.stop.wait.ms`. An older image ignores it too. */
 export const stopWaitVariable = 'BROKER_REMOTE_STOP_WAIT_MS';
 export const ownerNameVariable = 'BROKER_REMOTE_OWNER_NAME';
+export const volumesIdVariable = 'BROKER_REMOTE_VOLUMES_ID';
 /** Sets `broker.machine`. An older image ignores it too. */
 export const machineVariable = 'BROKER_MACHINE';
 /** Sets `caudal.mirror.source.dir`. An older image ignores it too. */

@@ -130,13 +130,14 @@ const fromAnnotation = (name: string, annotation: string): JsonObject => ({
 });
 
 /** Pods may be deleted without the operator, as with their namespace. So the broker itself writes a last restore point, in half of its grace period.
- * Each point names this resource as its writer. */
+ * Each point names this resource as its writer. Only a new resource restores a BrokerBackup, so its UID shows that restore. */
 const pointVariables = ({ metadata, spec }: BrokerCluster, { isForFingerprint }: PodOptions): JsonObject[] =>
   spec.bucket === undefined || isForFingerprint
     ? []
     : [
         { name: names.stopWaitVariable, value: String((spec.terminationGracePeriodSeconds * 1000) / 2) },
         { name: names.ownerNameVariable, value: `${metadata.namespace}/${metadata.name}` },
+        { name: names.volumesIdVariable, value: metadata.uid ?? '' },
       ];
 
 const laterVariables = ({ isForFingerprint }: PodOptions): JsonObject[] =>

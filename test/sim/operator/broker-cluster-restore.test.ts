@@ -216,6 +216,7 @@ test('a restore that waits for a confirmation names both ways out, and the annot
   fixture.create({ bucket, restoreFromBucket: 'auto' });
   await fixture.run(30);
   assert.equal(variableOf(fixture.pod, 'BROKER_REMOTE_OWNER_NAME'), 'a/orders');
+  assert.equal(variableOf(fixture.pod, 'BROKER_REMOTE_VOLUMES_ID'), fixture.cluster.metadata.uid ?? 'a UID');
   assert.equal(fixture.condition('Stalled'), 'True BucketOwnedByOther');
   assert.match(fixture.message('Ready'), /prod\/main, is alive\. .*spec\.cloneFrom/);
   await follow(fixture, 'take-over-bucket');

@@ -164,7 +164,7 @@ scenario(
 function hideSigns({ bucket }: TieredFixture): void {
   bucket.onRequest = (operation) => {
     for (const [key, bytes] of bucket.objects) {
-      if (key.endsWith('/heartbeat')) bucket.objects.delete(key);
+      if (key.includes('/heartbeat')) bucket.objects.delete(key);
       const point = operation === 'list' && key.includes('/points/') ? decodePoint(bytes, crc32c) : undefined;
       if (point?.metadata.every(isAboutCluster) === false)
         bucket.objects.set(

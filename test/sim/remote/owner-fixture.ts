@@ -73,7 +73,7 @@ export async function takeOver(
 ): Promise<SecondCluster> {
   const { bucket } = fixture;
   bucket.onRequest = (operation, key) => {
-    if (operation === 'put' && key.endsWith('/heartbeat')) throw new ObjectStoreError('throttled', 'cut off');
+    if (operation === 'put' && key.includes('/heartbeat')) throw new ObjectStoreError('throttled', 'cut off');
   };
   const second = new SecondCluster(fixture, [auto, ...settings]);
   await second.started;

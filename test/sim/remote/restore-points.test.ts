@@ -121,7 +121,7 @@ scenario(
       await fixture.sleep(1_000);
       let requests = 0;
       bucket.onRequest = (operation, key) =>
-        void (operation !== 'list' && operation !== 'get' && !key.endsWith('/heartbeat') && requests++);
+        void (operation !== 'list' && operation !== 'get' && !key.includes('/heartbeat') && requests++);
       await fixture.admin.set('broker', 'caudal.remote.interval.ms', 1_000);
       const number = keysIn(fixture, 'points').at(-1);
       await cluster.until(() => requests >= cutAt);

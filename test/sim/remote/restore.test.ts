@@ -276,7 +276,7 @@ scenario(
     await fixture.sleep(2_000);
     const changes: string[] = [];
     bucket.onRequest = (operation, key) =>
-      void (operation === 'put' && !key.endsWith('/heartbeat') && changes.push(key));
+      void (operation === 'put' && !key.includes('/heartbeat') && changes.push(key));
     assert.equal(typeof (await fixture.client.write(leader, 'still served')), 'number');
     await assert.rejects(takePoint(fixture), { name: 'ApiError', message: /Another cluster was restored/ });
     await fixture.sleep(5_000);

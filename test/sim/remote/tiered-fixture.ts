@@ -44,7 +44,7 @@ export class TieredFixture implements Actors {
   get keys(): string[] {
     return this.bucket
       .keys()
-      .filter((key) => !/\/(tests|points|copies|invalidations)\/|\/heartbeat$/.test(key));
+      .filter((key) => !/\/(tests|points|copies|invalidations)\/|\/heartbeat/.test(key));
   }
 
   sleep(ms: number): Promise<void> {

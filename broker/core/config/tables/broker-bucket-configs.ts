@@ -111,6 +111,15 @@ export const brokerBucketConfigDefinitions = [
       'Like caudal.remote.credentials, for the source of a clone. They need only the rights to get and list. Without it, that setting applies.',
   },
   {
+    name: 'caudal.remote.volumes.id',
+    type: 'string',
+    default: '',
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Identifies the data folders in place of their inodes. Give each copy and each restored snapshot a new value, so that it protects the objects of its original. On Kubernetes, it is the UID of the BrokerCluster.',
+  },
+  {
     name: 'caudal.remote.owner.name',
     type: 'string',
     default: '',

@@ -6,7 +6,7 @@
 import { assert } from '../../../../common/base/assert.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { emptyImage } from '../../../core/metadata/image.ts';
-import { readHeartbeat } from '../../bucket/points/heartbeat.ts';
+import { heartbeatKey, readHeartbeat } from '../../bucket/points/heartbeat.ts';
 import { imageOf } from '../../bucket/rules/point-format.ts';
 import { ownerOfPoint } from '../../bucket/rules/point-key.ts';
 import { takeoverToken, writerOf } from '../../bucket/rules/point-writer.ts';
@@ -93,12 +93,15 @@ export class OwnerWatch {
 
   async #readSigns(): Promise<OwnerSigns> {
     const store = this.#run.pointsOf(this.#cluster.clusterId);
-    const heartbeat = await readHeartbeat(store, this.#run.ports.crc32c);
+    const keys = await this.#run.retry(() => this.#run.calls.keys(heartbeatKey(store.clusterId)));
+    const heartbeats = await Promise.all(
+      keys.map((key) => readHeartbeat(store, key, this.#run.ports.crc32c)),
+    );
     const newest = (await store.list()).at(-1);
     return {
       owner: newest && ownerOfPoint(newest),
-      fingerprint: `${heartbeat?.nonce} ${newest?.key}`,
-      heartbeatMs: heartbeat?.intervalMs ?? 0,
+      fingerprint: `${heartbeats.map((one) => one?.nonce).join()} ${newest?.key}`,
+      heartbeatMs: Math.max(0, ...heartbeats.map((one) => one?.intervalMs ?? 0)),
     };
   }
 

@@ -11,6 +11,7 @@
 
 import type { Uuid } from '../../../../common/base/brand.ts';
 import { type Disk, DiskError, type FolderPlace } from '../../../../common/port/disk.ts';
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { memberName } from '../rules/term.ts';
 import { readTextIfAny } from '../../../log/files/atomic-file.ts';
 
@@ -18,8 +19,7 @@ export interface FolderProofOptions {
   readonly disk: Disk;
   readonly directory: string;
   readonly place: FolderPlace;
-  /** `caudal.remote.owner.name`. */
-  readonly ownerName: string;
+  readonly config: Pick<BrokerConfig, 'caudalRemoteOwnerName' | 'caudalRemoteVolumesId'>;
   /** Undefined for the only broker of a cluster, which is named by each term that it holds. */
   readonly incarnationId: Uuid | undefined;
 }
@@ -47,16 +47,20 @@ export class FolderProof {
   #status: 'proven' | 'doubtful' | 'copied';
 
   constructor(options: FolderProofOptions) {
-    const { disk, directory, place, ownerName } = options;
-    const identity = `${place.folder} ${encodeURIComponent(ownerName)}`;
-    this.place = `${identity} ${place.mount}`;
+    const { disk, directory, place, config } = options;
+    const name = encodeURIComponent(config.caudalRemoteOwnerName);
+    const id = encodeURIComponent(config.caudalRemoteVolumesId);
+    const lines = [`${place.folder} ${name}`, place.mount, ...(id === '' ? [] : [`id ${id}`])];
+    this.place = lines.join(' ');
     this.#options = options;
     this.#path = `${directory}/bucket-place`;
-    this.#text = `${identity}\n${place.mount}\nend\n`;
+    this.#text = `${lines.join('\n')}\nend\n`;
     const stored = unlessDiskFails(() => readTextIfAny(disk, this.#path)) ?? '';
-    const isOtherFolder = stored.endsWith('\nend\n') && !stored.startsWith(`${identity}\n`);
+    const [, oldFolder, oldName, oldId] = /^(.*) (.*)\n.*\n(?:id (.+)\n)?end\n$/.exec(stored) ?? [];
+    // The id replaces the inode, which a snapshot keeps, and which gVisor may change at each start.
+    const isOtherFolder = oldId !== undefined && id !== '' ? oldId !== id : oldFolder !== place.folder;
     if (stored === this.#text) this.#status = 'proven';
-    else this.#status = isOtherFolder ? 'copied' : 'doubtful';
+    else this.#status = oldName !== undefined && (isOtherFolder || oldName !== name) ? 'copied' : 'doubtful';
   }
 
   get isProven(): boolean {

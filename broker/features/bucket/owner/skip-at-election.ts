@@ -9,9 +9,9 @@ import { FolderProof } from './folder-proof.ts';
 import { epochSkipOf } from '../rules/epoch-skip.ts';
 
 export const skipAtElection: OpeningSteps['onElected'] = ({ ports, loaded, place, configs, quorum }) => {
-  const ownerName = loaded.config.caudalRemoteOwnerName;
+  const { config } = loaded;
   const directory = loaded.dataDirectories[0]!;
-  const proof = new FolderProof({ disk: ports.disk, directory, place, ownerName, incarnationId: undefined });
+  const proof = new FolderProof({ disk: ports.disk, directory, place, config, incarnationId: undefined });
   const skip = epochSkipOf(quorum.publisher.image(), configs, proof);
   if (skip === undefined) return;
   // The keeper of the terms repeats a skip that has failed.

@@ -9,6 +9,7 @@ import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { PointNoteCommand } from './restore-notes.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { copyEpochJump, restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
+import { schemaLossesOf, schemaLossesRecord } from '../../../core/metadata/feature-records/schemas-topic.ts';
 import { inheritanceRecords } from './inheritance.ts';
 
 /** `../owner/folder-proof.ts` finds it out. */
@@ -42,5 +43,8 @@ export function epochSkipOf(
   // term.
   if (!proof.isCopied || copiedInTerm === term) return { begun, changes: { skippedFor }, inheritance: [] };
   const inheritance = inheritanceRecords(image, configs, configs.topicConfig(image, ''), copyEpochJump);
+  // The original may have given more schema ids.
+  const losses = schemaLossesOf(image);
+  if (losses !== undefined) inheritance.push(schemaLossesRecord(losses + 1));
   return { begun, changes: { skippedFor, copiedInTerm: term }, inheritance };
 }
