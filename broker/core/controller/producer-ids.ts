@@ -14,7 +14,7 @@ import { producerIdsRecord } from '../../../common/protocol/generated/record/pro
 import { mirrorVersion } from '../metadata/features.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
-import { producerIdSkipAfter } from '../partition/producer-id-ranges.ts';
+import { producerIdSkipAfter } from '../metadata/feature-records/restore-state.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 

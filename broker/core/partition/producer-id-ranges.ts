@@ -18,10 +18,6 @@ const forwardedLaneStart = 2 ** 34;
 /** An abort marker with this producer id is the reset marker. */
 export const resetProducerId: number = forwardedLaneStart - 1;
 
-/** About a million ids at first. It is a share of the free ids, so that skips do not use up the range. */
-export const producerIdSkipAfter = (nextId: number): number =>
-  Math.max(1_000, Math.floor((resetProducerId - nextId) / 2 ** 14));
-
 /** True if the forwarded lane has an id for this producer. It has none for a write that another cluster has forwarded already. */
 export const isForwardableProducerId = (id: number): boolean => id >= 0 && id < resetProducerId;
 

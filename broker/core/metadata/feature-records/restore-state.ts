@@ -111,6 +111,10 @@ export const producerIdJump = 100_000_000;
 /** The same for each of the `recoverySkips`. */
 export const copyProducerIdJump = 1_000_000;
 
+/** About a million ids at first. It is a share of the free ids below 2^34, where the lanes begin. */
+export const producerIdSkipAfter = (nextId: number): number =>
+  Math.max(1_000, Math.floor((2 ** 34 - nextId) / 2 ** 14));
+
 /** The number of restores that this cluster, or any other one from its points, has had before and with its own restore. */
 export function generationOf(image: Pick<MetadataImage, 'configs'>): number {
   return Number(/^owner-(\d+)-/.exec(restoreStateOf(image).owner)?.[1] ?? 0);

@@ -17,6 +17,7 @@ import {
   epochAfterTakeover,
   generationOf,
   producerIdJump,
+  producerIdSkipAfter,
   raisedEpochRecords,
   type RestoreState,
   restoreStateOf,
@@ -25,7 +26,6 @@ import {
   skippedProducerIdsRecord,
   unusedEpochRecord,
 } from '../../../core/metadata/feature-records/restore-state.ts';
-import { producerIdSkipAfter } from '../../../core/partition/producer-id-ranges.ts';
 import { apiError, noError } from '../../../core/controller/api-error.ts';
 import type { ControllerView } from '../../../core/controller/controller-view.ts';
 
