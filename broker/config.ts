@@ -18,7 +18,7 @@ import { fromKafkaSpelling, listenersOfOldKeys } from './core/config/kafka-spell
 import type { HostPort, ListenerAddress } from './core/config/listener-config.ts';
 import { advertisedProblem, parseHostPort, parseListeners } from './core/config/listener-config.ts';
 import { clientAuthProblem, protocolOf, protocolProblem } from './core/config/listener-protocols.ts';
-import { nearestName } from './core/config/nearest-name.ts';
+import { nearestName } from '../common/base/text/nearest-name.ts';
 import type { UserScramCredentialRecord } from '../common/protocol/generated/record/user-scram-credential-record.ts';
 
 /** The settings of the broker are invalid. `message` has one problem per line. */

@@ -15,6 +15,7 @@ import type { OperatorArguments } from '../operator/main.ts';
 import { separateToolArguments } from './commands/kafka-tool.ts';
 import type { RunTasks } from './commands/operator-tasks.ts';
 import { joinStartPosition } from './consume/start-position.ts';
+import { withoutHabits } from './habits.ts';
 import { buildProgram, commanderExitCode } from './program.ts';
 import { exitCodeOf, exitOnClosedPipe, explain, printMessage } from './terminal/failure.ts';
 
@@ -73,7 +74,7 @@ function failUnfinished(): never {
 
 // The bundle is CommonJS, which has no top-level await.
 process.once('beforeExit', failUnfinished);
-void main(process.argv.slice(2)).then((exitCode) => {
+void main(withoutHabits(process.argv.slice(2))).then((exitCode) => {
   process.off('beforeExit', failUnfinished);
   // Do not overwrite process.exitCode with 0: a broker that fails to start sets it itself.
   if (exitCode !== 0) process.exitCode = exitCode;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { kafkaToolNames } from './kafka-tools/names.ts';
-import { buildProgram, type Runs } from './program.ts';
+import { allCommands, buildProgram, type Runs } from './program.ts';
 
 test("the name of one of Kafka's tools, used as a command, points to `caudal kafka-tool`", () => {
   for (const name of kafkaToolNames)
@@ -36,4 +36,28 @@ test('`caudal check-move` points to `caudal cluster check-move`', () => {
     name: 'UsageError',
     message: "unknown command 'check-move'; use `caudal cluster check-move`",
   });
+});
+
+test('an option of another tool is answered with our form, if the command has one', () => {
+  for (const [line, advice] of [
+    ['consume t --from-beginning', "'--from-beginning'; use --from start;"],
+    ['consume t --max-messages 1', 'use --max;'],
+    ['consume t --group g', 'kafka-console-consumer --group'],
+    ['consume -t t', '`caudal consume NAME`'],
+    ['produce --topic t', '`caudal produce NAME`'],
+    ['topic create --topic t', '`caudal topic create NAME`'],
+    ['group describe --group g', '`caudal group describe NAME`'],
+    ['topic list --brokers=a:1', "'--brokers'; use --bootstrap-server;"],
+    ['topic --list', 'use `caudal topic list`'],
+    ['-b a:1 topic list', 'put it after the whole command'],
+    ['topic list --from-beginning', "'--from-beginning'; see"],
+  ] as const) {
+    const words = line.split(' ');
+    const program = buildProgram({ tasks: {} } as Runs, words[0], words[1]);
+    let message = '';
+    for (const { command } of allCommands(program))
+      command.configureOutput({ writeErr: (text) => void (message += text) });
+    assert.throws(() => program.parse(words, { from: 'user' }), { code: 'commander.unknownOption' });
+    assert.ok(message.includes(advice), message);
+  }
 });

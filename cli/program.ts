@@ -33,6 +33,7 @@ import { schemaCommand } from './commands/schema/schema.ts';
 import { topicCommand } from './commands/topic.ts';
 import { transactionCommand } from './commands/transaction.ts';
 import { userCommand } from './commands/access/user.ts';
+import { adviceFor } from './habits.ts';
 import { kafkaToolNamed, missingToolText } from './kafka-tools/names.ts';
 import { UsageError } from './terminal/failure.ts';
 import { version } from './version.ts';
@@ -147,7 +148,10 @@ function configure(command: Command, path: string): void {
           .trim()
           .replace(/\s*\n\s*/g, ' ')
           .replace(/\.$/, '');
-        write(`caudal: ${message}; see \`${path} --help\`\n`);
+        const [, flag] = /^unknown option '([^'=]+)/.exec(message) ?? [];
+        const advice = flag === undefined ? undefined : adviceFor(command, path, flag);
+        const problem = advice === undefined ? message : `unknown option '${flag}'; ${advice}`;
+        write(`caudal: ${problem}; see \`${path} --help\`\n`);
       },
     });
 }

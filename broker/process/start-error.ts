@@ -13,6 +13,8 @@ import { ListenError, TlsError } from '../../common/port/network.ts';
 /** Undefined for a bug. */
 export function explainStartError(error: unknown): string | undefined {
   if (error instanceof ConfigError) return error.problems.join('; ');
+  if (error instanceof ListenError && error.code === 'address-in-use')
+    return `${error.message}; another broker probably runs. Stop it, or choose other ports, as \`caudal dev --port 0\` does`;
   const known =
     error instanceof LogDirError ||
     error instanceof ListenError ||

@@ -11,6 +11,7 @@ import { CommandError, UsageError } from '../terminal/failure.ts';
 import { report } from '../terminal/outcome.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
+import { confirmExpiry } from '../topic/expiry-question.ts';
 
 /** The id of a broker, or the defaults of all brokers. */
 export type BrokerChoice = number | 'default';
@@ -23,6 +24,7 @@ export interface BrokerDescribeOptions {
 export interface BrokerAlterOptions extends ConfigOptions {
   readonly configFile?: string;
   readonly allowUnknown: boolean;
+  readonly yes: boolean;
   readonly dryRun: boolean;
   readonly output: OutputForm;
 }
@@ -94,6 +96,7 @@ export async function alterCommand(
   if (!options.allowUnknown) for (const name of [...change.set.keys(), ...change.remove]) requireKnown(name);
   const atBroker = broker !== 'default' && (await isActive(cluster, broker));
   const resource = { type: 'broker', name: resourceNameOf(broker) } as const;
+  await confirmExpiry(cluster, broker === 'default' ? {} : { brokerId: broker }, change, options);
   await cluster.retry(() => alterConfigs(cluster, resource, change, { validateOnly: dryRun, atBroker }));
   const subject = broker === 'default' ? 'the defaults of all brokers' : `broker ${broker}`;
   const text = `${dryRun ? 'Would alter' : 'Altered'} ${subject}.`;

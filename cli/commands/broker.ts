@@ -120,6 +120,7 @@ function alterVerb(): Command {
       'accept names that this command does not know, such as those of a newer release',
       false,
     )
+    .option('-y, --yes', 'do not ask before records expire', false)
     .option('--dry-run', 'let the broker validate the request, but change nothing', false)
     .action(async (broker: BrokerChoice, options: Common & BrokerAlterOptions) => {
       const { alterCommand } = await import('../broker/settings.ts');

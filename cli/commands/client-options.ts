@@ -113,6 +113,8 @@ export async function withCluster<T>(
   const { cluster, settings } = await openCluster(chosen.bootstrap, chosen.settings, options.timeout);
   try {
     return await work(cluster, settings);
+  } catch (error) {
+    throw await (await import('../similar-names.ts')).withSuggestions(cluster, error);
   } finally {
     cluster.close();
   }

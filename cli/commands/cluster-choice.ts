@@ -31,8 +31,7 @@ export const profileOption = (): Option =>
 export function endpointsIn(source: string, text: string | undefined): readonly Endpoint[] | undefined {
   if (text === undefined || text.trim() === '') return undefined;
   try {
-    // Kafka's clients ignore the name of a listener in front of an address.
-    return parseEndpoints(text.replaceAll(/[\w-]+:\/\//g, ''));
+    return parseEndpoints(text);
   } catch (error) {
     throw new UsageError(`${source}: ${(error as Error).message}`);
   }

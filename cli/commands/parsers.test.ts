@@ -19,12 +19,12 @@ import {
 } from './parsers.ts';
 
 test('parses addresses with the default port 9092, and rejects invalid ones', () => {
-  assert.deepEqual(parseEndpoints('a:1, [::1]:2,c'), [
+  assert.deepEqual(parseEndpoints('PLAINTEXT://a:1, SASL_SSL://[::1]:2,c'), [
     { host: 'a', port: 1 },
     { host: '::1', port: 2 },
     { host: 'c', port: 9092 },
   ]);
-  for (const text of ['', ',', 'a:', 'a:0', 'a:65536', '::1', 'a b:1', 'a:x']) {
+  for (const text of ['', ',', 'a:', 'a:0', 'a:65536', '::1', 'a b:1', 'a:x', 'SSL://']) {
     assert.throws(() => parseEndpoints(text), InvalidArgumentError, text);
   }
 });

@@ -102,11 +102,11 @@ export function peerAddresses(text: string): readonly string[] {
   return peers;
 }
 
-/** Parses a comma-separated list of HOST:PORT. */
+/** Parses a comma-separated list of HOST:PORT. Like Kafka's clients, it ignores the name of a listener, as in PLAINTEXT://HOST:PORT. */
 export function parseEndpoints(text: string): readonly Endpoint[] {
   const parts = text
     .split(',')
-    .map((part) => part.trim())
+    .map((part) => part.trim().replace(/^[\w-]+:\/\/(?=.)/, ''))
     .filter((part) => part !== '');
   if (parts.length === 0) throw new InvalidArgumentError('It must be HOST:PORT.');
   return parts.map(parseEndpoint);

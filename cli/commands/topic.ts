@@ -101,7 +101,7 @@ function alterVerb(): Command {
       'fold although this Kafka Streams application uses the topic, repeatable',
       collect,
     )
-    .option('-y, --yes', 'do not ask for confirmation of a fold', false)
+    .option('-y, --yes', 'do not ask before a fold, or before records expire', false)
     .option('--dry-run', 'show the plan of a fold and let the broker validate, but change nothing', false)
     .action(async (name: string, options: Common & AlterOptions) => {
       const { alterCommand } = await import('../topic/alter.ts');

@@ -7,14 +7,17 @@ import type { Readable } from 'node:stream';
 
 import { nodeCrc32c } from '../../common/os/checksum.ts';
 import type { CompressionName } from '../../common/port/compression.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { RecordHeader } from '../../common/protocol/record.ts';
 import { SchemaError } from '../../common/schemas/codec.ts';
 import type { SchemaRegistry } from '../../common/schemas/registry.ts';
 import type { Cluster } from '../../client/cluster.ts';
+import { ConnectionError } from '../../client/errors.ts';
 import { homePartitions } from '../../client/home-partition.ts';
 import type { Acks } from '../../client/produce-request.ts';
 import { Producer } from '../../client/producer.ts';
-import { CommandError } from '../terminal/failure.ts';
+import { suggestionFor } from '../similar-names.ts';
+import { CommandError, printMessage } from '../terminal/failure.ts';
 import { interruption } from '../terminal/interruption.ts';
 import { bytesText, countText, startProgress } from '../terminal/progress.ts';
 import { JsonLineError, jsonRecordReader } from './json-record.ts';
@@ -63,6 +66,9 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
     codec === 'none' && !isJson
       ? undefined
       : (await import('../../common/os/compression.ts')).nodeCompression;
+  // A topic that the broker creates would have the default number of partitions.
+  const allowAutoTopicCreation = autoCreate && options.keepPartition !== true;
+  const isNew = allowAutoTopicCreation && (await isMissing(cluster, topic));
   const producer = await Producer.open(cluster, topic, {
     acks,
     codec,
@@ -70,9 +76,12 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
     // An export may have a record that has fitted into its topic only because it was compressed.
     compressesLargeRecords: isJson,
     deliveryTimeoutMs: options.timeout,
-    // A topic that the broker creates would have the default number of partitions.
-    allowAutoTopicCreation: autoCreate && options.keepPartition !== true,
+    allowAutoTopicCreation,
   });
+  if (isNew)
+    printMessage(
+      `created the topic ${topic}, which did not exist${await suggestionFor(cluster, 'topic', topic)}`,
+    );
   if (partition !== undefined && !producer.partitions.includes(partition)) {
     const last = producer.partitions.length - 1;
     throw new CommandError(`${topic} has no partition ${partition}; it has 0 to ${last}`);
@@ -87,6 +96,16 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
   await writeLines(producer, input, options, isJson ? jsonRecordReader(homeOf) : encode);
   if (options.output === 'json') {
     process.stdout.write(`${JSON.stringify({ topic, records: producer.delivered })}\n`);
+  }
+}
+
+/** False if the connection fails. The producer then tries again, and reports the error. */
+async function isMissing(cluster: Cluster, topic: string): Promise<boolean> {
+  try {
+    return (await cluster.metadata([topic])).topics[0]?.errorCode === errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  } catch (error) {
+    if (error instanceof ConnectionError && error.retriable) return false;
+    throw error;
   }
 }
 

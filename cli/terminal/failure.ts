@@ -3,6 +3,7 @@
  * operating errors. Programmer errors are not handled here: they are printed with their stack trace.
  */
 import { printable } from '../../common/base/printable.ts';
+import { unitExamples, unitOfSetting } from '../../common/base/text/typed-amounts.ts';
 import { errorCode, errorName } from '../../common/protocol/error-codes.ts';
 import {
   ApiError,
@@ -55,6 +56,15 @@ const deletedCodes: ReadonlySet<number> = new Set([
   errorCode.UNKNOWN_TOPIC_ID,
 ]);
 
+/** Matches the messages of `explainApi` for a missing topic or group, without the advice to create it. */
+export const missingNameLine: RegExp = /^there is no (topic|group) (.+); see `caudal \1 list`(?=$|, or )/;
+
+/** The command converts the units that it knows. A broker gets any other text, and knows no units. */
+function unitHint(detail = ''): string | undefined {
+  const unit = unitOfSetting(/ (\S+): Not a number of type/.exec(detail)?.[1] ?? '');
+  return unit === undefined || /value -?\d+ for/.test(detail) ? undefined : `give ${unitExamples[unit]}`;
+}
+
 function explainApi(error: ApiError): string {
   const { code, resource, detail } = error;
   // GROUP_ID_NOT_FOUND with such a message means that the group exists, but has another type.
@@ -67,7 +77,7 @@ function explainApi(error: ApiError): string {
     return `there is no topic ${resource}; see \`caudal topic list\`, or \`caudal topic create ${resource}\``;
   }
   const what = detail === undefined ? errorName(code) : `${detail.replace(/\.$/, '')} (${errorName(code)})`;
-  const hint = hints[code];
+  const hint = hints[code] ?? unitHint(detail);
   const subject = detail?.includes(resource) === true ? '' : `${resource}: `;
   return `${subject}${what}${hint === undefined ? '' : `; ${hint}`}`;
 }
@@ -94,6 +104,8 @@ export function explain(error: unknown): string | undefined {
   if (error instanceof CorruptBatchError) return `${error.message}; use --from offset:N to start after it`;
   if (error instanceof KafkaClientError)
     return `${error.message}; if this is not a Kafka listener, ${otherAddress}`;
+  if (isSystemError(error) && error.code === 'EADDRINUSE')
+    return `${error.message}; stop the program that has this port, or choose another one`;
   if (isSystemError(error)) return error.message;
   return undefined;
 }

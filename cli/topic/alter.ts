@@ -4,6 +4,7 @@ import { alterTopicConfigs } from '../../client/admin/configs.ts';
 import { UsageError } from '../terminal/failure.ts';
 import type { OutputForm } from '../terminal/render.ts';
 import { type Outcome, report } from '../terminal/outcome.ts';
+import { confirmExpiry } from './expiry-question.ts';
 import { changePartitions, type PartitionOptions } from './partition-change.ts';
 import { replicationText, withReplicationFactor } from './replication-change.ts';
 
@@ -31,7 +32,9 @@ export async function alterCommand(cluster: Cluster, name: string, options: Alte
     replicationFactor === undefined ? '' : await replicationText(cluster, name, replicationFactor);
   // Change the configuration first. If that fails, nothing has changed. The plan of a fold depends on it.
   if (config.size > 0 || deleteConfig.length > 0) {
-    await alterTopicConfigs(cluster, name, { set: config, remove: deleteConfig }, { validateOnly: dryRun });
+    const change = { set: config, remove: deleteConfig };
+    await confirmExpiry(cluster, { topic: name }, change, options);
+    await alterTopicConfigs(cluster, name, change, { validateOnly: dryRun });
   }
   const details =
     partitions === undefined ? undefined : await changePartitions(cluster, name, partitions, options);

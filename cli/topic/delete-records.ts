@@ -12,6 +12,7 @@ import { confirmed } from '../terminal/confirm.ts';
 import { CommandError, explain, printMessage, UsageError } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
+import { mentionKeptRecords } from './kept-notice.ts';
 
 export interface DeleteRecordsOptions {
   readonly before: DeletionLimit;
@@ -78,4 +79,5 @@ export async function deleteRecordsCommand(
     text: () => (ranges.length === 0 ? `Topic ${topic} has no such records.\n` : result),
   });
   process.stdout.write(text);
+  if (!dryRun) await mentionKeptRecords(cluster, [topic]);
 }

@@ -10,6 +10,7 @@ import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import { undeleteMs } from '../../client/admin/deleted-topics.ts';
 import { durationText } from '../cluster/status-text.ts';
 import { keepsNoTopics } from './deleted.ts';
+import { mentionKeptRecords } from './kept-notice.ts';
 
 /** The brokers never keep their internal topics. */
 const isInternal = (name: string): boolean => name.startsWith('__');
@@ -50,5 +51,6 @@ export async function deleteCommand(
       failures.push({ name, error });
     }
   }
-  await report(options.output, outcomes, failures);
+  const gone = dryRun ? [] : outcomes.map(({ name }) => name);
+  await report(options.output, outcomes, failures).finally(() => mentionKeptRecords(cluster, gone));
 }

@@ -17,6 +17,7 @@ import { report } from '../terminal/outcome.ts';
 import { bytesText } from '../terminal/progress.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
+import { mentionKeptRecords } from './kept-notice.ts';
 
 interface Choice {
   readonly id?: string;
@@ -115,4 +116,5 @@ export async function purgeCommand(cluster: Cluster, name: string, options: Purg
   await purgeTopic(cluster, topicId);
   await report(options.output, [{ name, text: `Purged the deleted topic ${name}.`, value: { topicId } }], []);
   if (await isFinalized(cluster, 'caudal.remote.version')) printMessage(staysInBucket);
+  await mentionKeptRecords(cluster, [name]);
 }

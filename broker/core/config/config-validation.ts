@@ -17,7 +17,7 @@ import type { BrokerConfigLayers } from './effective-config.ts';
 import { effectiveBrokerConfig, effectiveTopicConfig, ownGroupConfigs } from './effective-config.ts';
 import { type BoundedField, groupBounds } from './group-bounds.ts';
 import { advertisedProblem, parseListeners } from './listener-config.ts';
-import { nearestName } from './nearest-name.ts';
+import { nearestName } from '../../../common/base/text/nearest-name.ts';
 import { schemaValidationProblem } from './schema-validation.ts';
 import { tieringProblem } from './tiering-validation.ts';
 

@@ -1,7 +1,7 @@
 // Classifies the keys in a broker's start-up settings that Caudal does not know. Files for Kafka have many: those of other products, and
 // Kafka's internal and removed ones. Such a key is left out with a warning, unless it asks for a security feature.
 
-import { nearestName } from './nearest-name.ts';
+import { nearestName } from '../../../common/base/text/nearest-name.ts';
 
 /** Kafka reads these keys, but does not document them. */
 const internalKeys = `

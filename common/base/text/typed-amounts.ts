@@ -33,6 +33,12 @@ export const bytesPerSecondOf = (text: string): number | undefined => bytesOf(te
 
 export type SettingUnit = 'ms' | 'bytes' | 'bytes/s';
 
+export const unitExamples: Readonly<Record<SettingUnit, string>> = {
+  ms: 'a duration such as 30s, 12h or 7d, or milliseconds',
+  bytes: 'a size such as 512KiB, 10MiB or 1GiB, or bytes',
+  'bytes/s': 'a rate such as 10MiB/s, or bytes per second',
+};
+
 /** Kafka's names of settings and quotas tell their unit. */
 export function unitOfSetting(name: string): SettingUnit | undefined {
   if (name.endsWith('.ms')) return 'ms';

@@ -17,12 +17,13 @@ import { startCaudal } from '../../support/caudal.ts';
 import { Authority } from '../../support/certificates.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
+import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { createTopic, fillQueue } from '../../support/queue.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { RawProducer } from '../../support/wire/raw-producer.ts';
-import { caudalFor, commandFile, failsWith, succeeds } from '../../support/package/caudal-command.ts';
+import { onTerminal } from './terminal.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 const folder = await temporaryFolder('administration');
 async function fileWith(name: string, content: string | Buffer): Promise<string> {
@@ -109,31 +110,8 @@ test('a user gets its password from a pipe or a file, and kafkajs logs in until 
   assert.equal(await output('user delete ada --if-exists'), 'There is no user ada.\n');
 });
 
-/** Runs the command on a terminal, and types each answer after its prompt. */
-async function onTerminal(
-  line: string,
-  dialogue: readonly (readonly [prompt: string, answer: string])[],
-): Promise<string> {
-  const script = `
-import json, os, pty, sys
-pid, terminal = pty.fork()
-if pid == 0: os.execv(sys.argv[2], sys.argv[2:])
-seen = b''
-for prompt, answer in json.loads(sys.argv[1]):
-    while prompt.encode() not in seen: seen += os.read(terminal, 4096)
-    os.write(terminal, answer.encode() + b'\\r')
-try:
-    while chunk := os.read(terminal, 4096): seen += chunk
-except OSError: pass
-sys.stdout.buffer.write(seen)`;
-  const args = ['-c', script, JSON.stringify(dialogue), process.execPath, commandFile, ...line.split(' ')];
-  return (
-    await run('python3', args, { env: { CAUDAL_BOOTSTRAP_SERVERS: broker.bootstrap } })
-  ).stdout.toString();
-}
-
 test('a terminal does not show a typed password', async () => {
-  const shown = await onTerminal('user set-password bob', [
+  const shown = await onTerminal(broker, 'user set-password bob', [
     ['Password: ', 'hunter2'],
     ['again: ', 'hunter2'],
   ]);
@@ -222,16 +200,16 @@ test('delete-records names the consumer groups and share groups that have not re
     ],
     hasAllGroups: true,
   });
-  assert.match(await onTerminal(line, [['[y/N]', 'n']]), /behind +0 +2 +2[^]*nothing was deleted/);
+  assert.match(await onTerminal(broker, line, [['[y/N]', 'n']]), /behind +0 +2 +2[^]*nothing was deleted/);
   assert.equal(await output('consume jobs --from start --exit'), 'a\nb\nc\nd\n');
-  assert.match(await onTerminal(line, [['[y/N]', 'y']]), /Deleted these records/);
+  assert.match(await onTerminal(broker, line, [['[y/N]', 'y']]), /Deleted these records/);
   assert.equal(await output('consume jobs --from start --exit'), 'd\n');
   assert.equal(
     await output('topic delete-records jobs --before timestamp:-1d'),
     'Topic jobs has no such records.\n',
   );
   assert.match(
-    await onTerminal('topic delete jobs', [['[y/N]', 'n']]),
+    await onTerminal(broker, 'topic delete jobs', [['[y/N]', 'n']]),
     /caudal\.topic\.undelete\.ms is 0.*Delete jobs/,
   );
   await fails('topic delete-records jobs --before offset:5', 1, /the log ends at offset 4/);

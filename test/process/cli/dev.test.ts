@@ -85,7 +85,7 @@ test('a port that is in use ends the command with the reason', async (context) =
   for (const args of [['--port'], ['--port', '0', '--console-port'], ['--port', '0', '--registry-port']]) {
     const command = dev(context, ...args, String(port));
     assert.equal(await command.ended, 1);
-    assert.match(command.err.join('\n'), /^caudal: .*EADDRINUSE/m);
+    assert.match(command.err.join('\n'), /^caudal: .*EADDRINUSE.*, or choose /m);
   }
 });
 

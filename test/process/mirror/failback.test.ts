@@ -118,3 +118,14 @@ test('a named topic that has only its name in common with its source needs --rep
   await standby.fails(1, /only its name in common.*--replace-unrelated/, start);
   assert.match(await standby.run(`${start} --replace-unrelated`), /twin-0: loses 1 record/);
 });
+
+test('the deletion of records or of their topic says that kept records remain', async () => {
+  const caudal = caudalFor(first.address);
+  for (const words of ['topic delete-records orders --before end', 'topic delete twin orders']) {
+    const { code, stderr } = await caudal(words.split(' '));
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /^caudal: kept records of orders remain until .*`caudal kept destroy orders`\n$/);
+  }
+  await caudal(['kept', 'destroy', 'orders', '--yes']);
+  assert.equal(await first.run('topic delete orders --if-exists'), 'There is no topic orders.\n');
+});

@@ -62,6 +62,7 @@ test('a record that cannot be decoded is printed as bytes, each reason once, and
 });
 
 test('produce stops at an invalid line, and delivers the lines before it', async () => {
+  await succeeds(caudal, ['topic', 'create', 'stop']);
   const { code, stderr } = await caudal(['produce', 'stop', '--value-subject', 'long'], {
     env,
     input: '1\n2\n2.5\n4\n',

@@ -35,15 +35,16 @@ export function caudalFor(bootstrap: string): Caudal {
 }
 
 const oneLine = /^caudal: [^\n]+\n$/;
+const createdTopic = /^caudal: created the topic [^\n]+\n/;
 
-/** Runs the command. Asserts that it succeeds without output on stderr. Returns stdout. */
+/** Runs the command. Asserts that it succeeds without output on stderr, except that `produce` may create its topic. Returns stdout. */
 export async function succeeds(
   caudal: Caudal,
   args: readonly string[],
   options: CommandOptions = {},
 ): Promise<string> {
   const { code, stdout, stderr } = await caudal(args, options);
-  assert.deepEqual([code, stderr], [0, ''], `caudal ${args.join(' ')}`);
+  assert.deepEqual([code, stderr.replace(createdTopic, '')], [0, ''], `caudal ${args.join(' ')}`);
   return stdout;
 }
 
@@ -55,7 +56,7 @@ export async function failsWith(
 ): Promise<void> {
   const output = await caudal(args);
   assert.equal(output.code, code, output.stderr);
-  assert.match(output.stderr, oneLine);
+  assert.match(output.stderr.replace(createdTopic, ''), oneLine);
   assert.match(output.stderr, message);
   assert.equal(output.stdout, '');
 }

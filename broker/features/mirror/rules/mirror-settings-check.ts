@@ -12,7 +12,7 @@ import { sourceFileSetting } from '../../../../common/protocol/mirror/source-con
 import { stringBytesMax } from '../../../../common/protocol/reader.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { parseConfigValue } from '../../../core/config/config-value.ts';
-import { nearestName } from '../../../core/config/nearest-name.ts';
+import { nearestName } from '../../../../common/base/text/nearest-name.ts';
 import type { ConfigValues } from '../../../core/metadata/configs.ts';
 import { parseAclRules } from './acl-rules.ts';
 import { iamHostProblem, iamTrustProblem } from './iam-hosts.ts';
