@@ -26,3 +26,10 @@ export function nameOf(segment: string, { mayBeEscaped }: { readonly mayBeEscape
     return segment.slice(1).replaceAll('~2F', '/').replaceAll('~5C', '\\').replaceAll('~7E', '~');
   return /^~+\.{0,2}$/.test(segment) ? segment.slice(1) : segment;
 }
+
+/** The brokers see the console under this client id. */
+export const consoleClientId = 'caudal-console';
+
+/** Kafka's protocol does not mark the topic of a schema registry as internal, but it is no topic of an application. */
+export const isUserTopic = (topic: { readonly name: string; readonly isInternal: boolean }): boolean =>
+  !topic.isInternal && topic.name !== '_schemas';

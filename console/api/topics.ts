@@ -31,6 +31,7 @@ export interface TopicSummary {
   readonly name: string;
   readonly topicId: string;
   readonly isInternal: boolean;
+  readonly isCompacted?: boolean;
   readonly partitionCount: number;
   readonly replicationFactor: number;
   readonly underReplicatedPartitions: number;
@@ -52,6 +53,9 @@ const summaryFields = {
   name: Type.String(),
   topicId: Type.String({ description: 'A topic that is deleted and created again gets another one.' }),
   isInternal: Type.Boolean({ description: 'The brokers keep their own state in it.' }),
+  isCompacted: Type.Optional(
+    Type.Boolean({ description: 'Missing if the caller may not read the settings.' }),
+  ),
   partitionCount: Type.Integer(),
   replicationFactor: Type.Integer({ description: 'Replicas of the first partition.' }),
   underReplicatedPartitions: Type.Integer({ description: 'Partitions with a replica that is not in sync.' }),
@@ -145,7 +149,6 @@ export interface TopicDetail extends TopicSummary {
   readonly partitions: TopicPartition[];
   readonly groups: TopicReader[];
   readonly rateHistory: Series;
-  readonly isCompacted?: boolean;
   readonly retentionMs?: number;
   readonly retentionBytes?: string;
   readonly owner?: ResourceOwner;
@@ -161,9 +164,6 @@ export const topicSchema: Schema<TopicDetail> = schema(
     partitions: Type.Array(partition),
     groups: Type.Array(Type.Object(readerFields), { description: 'The groups with committed offsets.' }),
     rateHistory: part(seriesSchema('Offsets per second.')),
-    isCompacted: Type.Optional(
-      Type.Boolean({ description: 'Missing if the caller may not read the settings.' }),
-    ),
     retentionMs: Type.Optional(
       Type.Number({ description: 'Missing if records are not deleted by their age.' }),
     ),

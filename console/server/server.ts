@@ -16,6 +16,7 @@ import { providerOf } from './identity/single-sign-on.ts';
 import * as limits from './limits.ts';
 import type { ConsoleOptions } from './options.ts';
 import type { Resource } from './resources.ts';
+import { samplerOf } from './sampler/sampler.ts';
 
 export interface ServerParts<Table> {
   readonly access: KafkaAccess;
@@ -92,6 +93,10 @@ export async function buildServer<Table>(
     checkHost(request.host, options);
   });
   const callers = new Callers(options, parts.access, await providerOf(options, logger), logger);
+  // With a sign-in, the console has no identity of its own with which it could sample.
+  app.addHook('onListen', async () => {
+    if (callers.shared !== undefined) samplerOf(callers.shared).start();
+  });
   app.addHook('onClose', async () => callers.close());
   await app.register(swagger, documentation(options.pathPrefix));
   app.addSchema(problemSchema);

@@ -8,6 +8,7 @@ import { unverifiedClaims } from '../../../common/os/openid/results.ts';
 import { jaasLine } from '../../../common/peer/sasl/jaas.ts';
 import type { SecurityPorts } from '../../../common/peer/secure-network.ts';
 import { saslHandshakeApi, saslHandshakeRequest } from '../../../common/protocol/generated/sasl-handshake.ts';
+import { consoleClientId } from '../../api/names.ts';
 import type { Credentials, SignInMechanism } from '../../api/session.ts';
 import { HttpError } from '../http/errors.ts';
 import { connectTimeoutMs, retryTimeoutMs } from '../limits.ts';
@@ -122,7 +123,7 @@ export class KafkaAccess {
     const { bootstrap, timeoutMs } = this.#options;
     return new Cluster(ports, {
       bootstrap,
-      clientId: 'caudal-console',
+      clientId: consoleClientId,
       connectTimeoutMs: Math.min(timeoutMs, connectTimeoutMs),
       requestTimeoutMs: timeoutMs,
       retryTimeoutMs: Math.min(timeoutMs, retryTimeoutMs),

@@ -43,7 +43,7 @@ export class Callers {
   readonly #singleSignOn: SingleSignOn;
   readonly #rates = new RequestRates();
   /** The identity of all callers, on a cluster without sign-in. */
-  readonly #shared: Identity | undefined;
+  readonly shared: Identity | undefined;
   readonly #sweeper: NodeJS.Timeout;
 
   constructor(
@@ -64,7 +64,7 @@ export class Callers {
       rates: this.#rates,
       logger,
     });
-    this.#shared = needsSignIn(options) ? undefined : access.anonymous();
+    this.shared = needsSignIn(options) ? undefined : access.anonymous();
     this.#sweeper = setInterval(() => this.#sessions.sweep(), verificationMs).unref();
   }
 
@@ -99,7 +99,7 @@ export class Callers {
       exactBody: credentialsSchema,
     };
     app.post<Typed<'POST /session'>>('/session', { schema: signIn }, async (request, reply) => {
-      if (this.#shared !== undefined) throw new HttpError(400, 'This cluster has no sign-in.');
+      if (this.shared !== undefined) throw new HttpError(400, 'This cluster has no sign-in.');
       const address = addressOf(request);
       this.#rates.count(`address ${address}`, performance.now());
       const caller = await this.#sessions.signIn(request.body, address);
@@ -125,11 +125,11 @@ export class Callers {
   close(): void {
     clearInterval(this.#sweeper);
     this.#sessions.close();
-    this.#shared?.close();
+    this.shared?.close();
   }
 
   async #callerOf(request: FastifyRequest): Promise<Caller | undefined> {
-    if (this.#shared !== undefined) return { identity: this.#shared };
+    if (this.shared !== undefined) return { identity: this.shared };
     // The cookie comes first, because a proxy may have its own header Authorization.
     const ofSession = await this.#sessions.byId(this.#cookies.read(request, sessionCookie));
     if (ofSession !== undefined) return ofSession;
@@ -150,7 +150,7 @@ export class Callers {
   }
 
   async #describe(caller: Caller | undefined, reply: FastifyReply): Promise<Session> {
-    const signInRequired = this.#shared === undefined;
+    const signInRequired = this.shared === undefined;
     const reason = readOnlyReason(this.#options);
     const login = caller?.identity.login;
     const singleSignOn = this.#singleSignOn.offer(reply, login);

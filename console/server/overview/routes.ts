@@ -1,5 +1,6 @@
 /** The route of the overview. Its size does not grow with the number of topics or groups. */
 import { byUrgency } from '../../api/group-urgency.ts';
+import { isUserTopic } from '../../api/names.ts';
 import { overviewSchema } from '../../api/overview.ts';
 import { summaryOf } from '../groups/detail.ts';
 import type { Routes } from '../http/routes.ts';
@@ -26,8 +27,8 @@ export function overviewRoutes(routes: Routes): void {
         controllerFacts(identity, snapshot),
         knownMirrors(identity, snapshot),
       ]);
-      const topics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
-      const internal = [...snapshot.topics.values()].filter(({ isInternal }) => isInternal);
+      const topics = [...snapshot.topics.values()].filter(isUserTopic);
+      const internal = [...snapshot.topics.values()].filter((topic) => !isUserTopic(topic));
       const groups = [...snapshot.groups.values()].sort(
         (left, right) => byUrgency(left, right) || (right.lag ?? 0) - (left.lag ?? 0),
       );

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 
 import { History } from './history.ts';
 import { Rates } from './rates.ts';
+import { idlePauseMs } from './sampler.ts';
 import { firstAnswer } from './waits.ts';
 
 test('a history has one point for each step of the last hour', () => {
@@ -51,4 +52,9 @@ test('the next broker is asked if one hangs or fails, and none after an answer',
   );
   assert.equal(isAsked, false);
   await assert.rejects(firstAnswer([fails('first'), fails('second')], 60_000), { message: 'first' });
+});
+
+test('rounds without a caller stay within 500 partitions and committed offsets a second', () => {
+  assert.equal(idlePauseMs(10, 10), 30_000);
+  assert.equal(idlePauseMs(20_000, 80_000), 200_000);
 });

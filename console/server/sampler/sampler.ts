@@ -27,12 +27,18 @@ const callerWaitMs = 500;
  */
 const quickPartitionsMax = 2_000;
 const idleRoundMs = 30_000;
+/** The budget of the rounds that no caller has asked for, in partitions and committed offsets. */
+const idleItemsPerSecond = 500;
 const metadataPatienceMs = 400;
 /** Without metadata for this time, all brokers count as silent. */
 const silenceMs = 3_000;
 const agesWaitMs = 150;
 const queuesWaitMs = 300;
 const forecastsWaitMs = 100;
+
+/** The pause before a round that no caller has asked for. */
+export const idlePauseMs = (partitionCount: number, committedCount: number): number =>
+  Math.max(idleRoundMs, (1000 * (partitionCount + committedCount)) / idleItemsPerSecond);
 
 export class Sampler {
   readonly #identity: Identity;
@@ -57,6 +63,9 @@ export class Sampler {
   #askedMs: number | undefined;
   #running: Promise<ClusterSnapshot> | undefined;
   #timer: NodeJS.Timeout | undefined;
+  /** True from `start` until the first caller. The rounds then serve only the history. */
+  #isUnwatched = false;
+  #firstLook: Promise<unknown> | undefined;
 
   constructor(identity: Identity) {
     this.#identity = identity;
@@ -70,11 +79,23 @@ export class Sampler {
     identity.ended.addEventListener('abort', () => clearTimeout(this.#timer));
   }
 
+  /** Begins the history before the first caller. */
+  start(): void {
+    this.#isUnwatched = true;
+    void this.#round().catch(() => undefined);
+  }
+
   /** Rejects with a KafkaClientError if no broker answers. */
   async snapshot(): Promise<ClusterSnapshot> {
+    // The rounds so far have left out the forecasts, so the first callers wait for a whole one.
+    if (this.#isUnwatched)
+      this.#firstLook = this.fresh().finally(() => {
+        this.#firstLook = undefined;
+      });
+    if (this.#firstLook !== undefined) await within(silenceMs, this.#firstLook);
     const latest = this.#latest;
     if (latest === undefined) return this.#round();
-    const partitionCount = sumOf(this.#metadata!.topics, ({ partitions }) => partitions.length) ?? 0;
+    const partitionCount = this.#partitionCount();
     const sizeFactor = Math.max(1, partitionCount / quickPartitionsMax);
     if (performance.now() - this.#endedMs < freshMs * sizeFactor) return latest;
     const next = await within(partitionCount > quickPartitionsMax ? 0 : callerWaitMs, this.#round());
@@ -86,6 +107,7 @@ export class Sampler {
 
   /** Returns a snapshot from a round that began after this call, so that it shows a change that the caller has just made. */
   async fresh(): Promise<ClusterSnapshot> {
+    this.#isUnwatched = false;
     await this.#running?.catch(() => undefined);
     return this.#round();
   }
@@ -102,10 +124,17 @@ export class Sampler {
     return (value === 'lag' ? this.#groupLags : this.#groupAges).of(groupId);
   }
 
+  #partitionCount(): number {
+    return sumOf(this.#metadata?.topics ?? [], ({ partitions }) => partitions.length) ?? 0;
+  }
+
   #round(): Promise<ClusterSnapshot> {
     this.#running ??= this.#sample().finally(() => {
+      const groups = [...(this.#latest?.groups.values() ?? [])];
+      const committedCount = sumOf(groups, ({ positions }) => positions.length) ?? 0;
       // A rate needs two rounds, so the second one follows soon.
-      const pauseMs = this.#timer === undefined ? freshMs : idleRoundMs;
+      const pauseMs =
+        this.#timer === undefined ? freshMs : idlePauseMs(this.#partitionCount(), committedCount);
       this.#running = undefined;
       this.#endedMs = performance.now();
       clearTimeout(this.#timer);
@@ -132,7 +161,8 @@ export class Sampler {
     // A lookup returns false if it had nothing to ask. One that is still running may have some results, so it counts as news too.
     const askedForAges = await within(agesWaitMs, this.#ages.lookUp());
     if (askedForAges !== false) snapshot = this.#assemble();
-    const askedForForecasts = await within(forecastsWaitMs, this.#forecasts.lookUp(snapshot.groups.values()));
+    const askedForForecasts =
+      !this.#isUnwatched && (await within(forecastsWaitMs, this.#forecasts.lookUp(snapshot.groups.values())));
     if (askedForForecasts !== false) snapshot = this.#assemble();
     this.#record(snapshot);
     this.#latest = snapshot;

@@ -15,6 +15,7 @@ import type { Routes } from '../http/routes.ts';
 import { knownMirrors, topicCopyOf } from '../mirrors/known-mirrors.ts';
 import { samplerOf } from '../sampler/sampler.ts';
 import { type SampledPartition, type SampledTopic, sumOf } from '../sampler/snapshot.ts';
+import { knownPolicies } from './compacted-topics.ts';
 import { findTopic, known, policyOf, readerOf, readersOf, untilSampled } from './lookup.ts';
 import { refuseIfOwned } from './owner.ts';
 
@@ -70,9 +71,11 @@ export function topicRoutes(routes: Routes): void {
       for (const { positions } of groups.values())
         for (const name of new Set(positions.map(({ topic }) => topic)))
           readers.set(name, (readers.get(name) ?? 0) + 1);
+      const policies = await knownPolicies(identity);
       const summaries = [...topics.keys()]
         .sort()
-        .map((name) => summaryOf(topics.get(name)!, readers.get(name) ?? 0));
+        .map((name) => summaryOf(topics.get(name)!, readers.get(name) ?? 0))
+        .map((one) => ({ ...one, ...known({ isCompacted: policies?.get(one.topicId)?.isCompacted }) }));
       return { sampledAtMs: atMs, gaps: silent, topics: summaries };
     },
   });

@@ -48,10 +48,10 @@ function Headings({
 }): JSX.Element {
   return (
     <tr>
-      <th class="optional rec-time">Time</th>
+      <th class="rec-time">Time</th>
       <th class="numeric">Partition</th>
       <th class="numeric">Offset</th>
-      <th class="optional rec-key">Key</th>
+      <th class="rec-key">Key</th>
       {columns.map((path, at) => (
         <th key={at} class={`rec-field ${isNumeric[at] ? 'numeric' : ''}`}>
           <bdi>
@@ -92,7 +92,7 @@ export function RecordList(
                   aria-current={place === chosen}
                   onClick={() => setQuery({ record: place }, { push: chosen === null })}
                 >
-                  <td class="optional rec-time muted">
+                  <td class="rec-time muted">
                     <RecordTime record={record} />
                   </td>
                   <td class="numeric muted">{record.partition}</td>
@@ -105,7 +105,7 @@ export function RecordList(
                       {record.offset}
                     </button>
                   </td>
-                  <td class="optional rec-key mono">
+                  <td class="rec-key mono">
                     <Preview content={record.key} isOneLine />
                   </td>
                   {record.fields?.map((field, at) => (

@@ -16,6 +16,7 @@ import { Badge, Card, CodeBlock, PageHeader } from '../../ui/layout.tsx';
 import { Empty, Loaded } from '../../ui/states.tsx';
 import type { Column } from '../../ui/table.tsx';
 import { Visible } from '../records/marked.tsx';
+import { ColouredText } from './coloured-text.tsx';
 
 export const languageNames: Readonly<Record<SchemaLanguage, string>> = {
   AVRO: 'Avro',
@@ -108,7 +109,7 @@ export const latestColumns: readonly Column<SubjectRow>[] = [
 export const SchemaBlock = ({ text }: { text: string }): JSX.Element => (
   <div class="code-block schema-text">
     <pre tabIndex={0} role="group" aria-label="Text of the schema">
-      <Visible text={text} />
+      <ColouredText text={text} />
     </pre>
     <CopyButton text={text} label="Copy the schema" />
   </div>

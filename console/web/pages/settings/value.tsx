@@ -1,7 +1,11 @@
 /** Shows and edits the value of a setting of a topic, a group or a broker. */
 import type { JSX } from 'preact';
 
-import { plainSettingValue, unitOfSetting } from '../../../../common/base/text/typed-amounts.ts';
+import {
+  plainSettingValue,
+  unitExamples,
+  unitOfSetting,
+} from '../../../../common/base/text/typed-amounts.ts';
 import type { SettingHelp } from '../../../api/topic-changes.ts';
 import { SelectField, TextField } from '../../ui/controls.tsx';
 import { formatByteRate, formatBytes, formatCount, formatDuration } from '../../ui/format.ts';
@@ -31,17 +35,11 @@ export const SettingDescription = ({ of }: { of: SettingHelp }): JSX.Element | n
     </small>
   );
 
-const examples = {
-  ms: 'a duration such as 30s, 12h or 7d, or milliseconds',
-  bytes: 'a size such as 512KiB, 10MiB or 1GiB, or bytes',
-  'bytes/s': 'a rate such as 10MiB/s, or bytes per second',
-};
-
 /** Returns the message for a text that a setting with a unit cannot take. */
 export function settingError(name: string, text: string): string | undefined {
   const unit = unitOfSetting(name);
   const isNumber = /^-?\d+$/.test(plainSettingValue(name, text).trim());
-  return unit === undefined || isNumber ? undefined : `Give ${examples[unit]}.`;
+  return unit === undefined || isNumber ? undefined : `Give ${unitExamples[unit]}.`;
 }
 
 /** Says how the text was understood, or what the field takes. */
@@ -51,7 +49,7 @@ export function settingHint(name: string, text: string): string | undefined {
   const plain = plainSettingValue(name, text);
   if (plain !== text) return `${formatCount(plain)} ${unit}`;
   const meaning = meaningOf(name, text);
-  return `${meaning === undefined ? '' : `That is ${meaning}. `}You can give ${examples[unit]}.`;
+  return `${meaning === undefined ? '' : `That is ${meaning}. `}You can give ${unitExamples[unit]}.`;
 }
 
 interface SettingFieldProps {

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { KeptTopics } from '../../../api/deleted-topics.ts';
+import { consoleClientId } from '../../../api/names.ts';
 import type { TopicDetail } from '../../../api/topics.ts';
 import { request, withQuery } from '../../data/api.ts';
 import { type Polled, usePoll } from '../../data/hooks.ts';
@@ -37,7 +38,10 @@ function Producers({ topic }: { topic: string }): JSX.Element | null {
   const effect = 'can create the topic again, if the brokers create topics automatically.';
   if (error !== undefined || data?.isSupported === false) return <p>A producer that still runs {effect}</p>;
   if (data === undefined) return null;
-  const connected = data.producers.filter(({ connections }) => connections > 0);
+  // The console stays connected after it has written a record, but it never creates a topic by writing.
+  const connected = data.producers.filter(
+    ({ clientId, connections }) => connections > 0 && clientId !== consoleClientId,
+  );
   if (connected.length === 0) return null;
   const verb = connected.length === 1 ? 'is' : 'are';
   return (

@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 
+import { isUserTopic } from '../../../api/names.ts';
 import type { TopicSummary } from '../../../api/topics.ts';
 import { path } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
@@ -9,7 +10,7 @@ import { Link, useQuery } from '../../shell/router.tsx';
 import { Button, SelectField } from '../../ui/controls.tsx';
 import { formatCount, plural, sameByteUnit, samePeriod } from '../../ui/format.ts';
 import { GapNotice } from '../../ui/gaps.tsx';
-import { Card, PageHeader } from '../../ui/layout.tsx';
+import { Badge, Card, PageHeader } from '../../ui/layout.tsx';
 import { Empty, Loaded } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { numberColumn, unitColumn } from './columns.ts';
@@ -22,7 +23,11 @@ const columns: readonly Column<TopicSummary>[] = [
     id: 'name',
     title: 'Name',
     sort: ({ name }) => name,
-    cell: ({ name }) => <Link to={path`/topics/${name}`}>{name}</Link>,
+    cell: ({ name, isCompacted }) => (
+      <>
+        <Link to={path`/topics/${name}`}>{name}</Link> {isCompacted && <Badge>Compacted</Badge>}
+      </>
+    ),
   },
   {
     id: 'health',
@@ -47,7 +52,7 @@ const columnsWithBucket: readonly Column<TopicSummary>[] = [
 ];
 
 const filters: readonly { value: string; label: string; fits: (topic: TopicSummary) => boolean }[] = [
-  { value: '', label: 'Without internal topics', fits: ({ isInternal }) => !isInternal },
+  { value: '', label: 'Without internal topics', fits: isUserTopic },
   { value: 'all', label: 'With internal topics', fits: () => true },
   {
     value: 'unhealthy',
@@ -57,7 +62,7 @@ const filters: readonly { value: string; label: string; fits: (topic: TopicSumma
 ];
 
 function summaryOf(topics: readonly TopicSummary[]): string {
-  const own = topics.filter(({ isInternal }) => !isInternal);
+  const own = topics.filter(isUserTopic);
   const partitions = own.reduce((sum, topic) => sum + topic.partitionCount, 0);
   const all = topics.reduce((sum, topic) => sum + topic.partitionCount, 0);
   return `${plural(own.length, 'topic')} · ${partitionTotals(partitions, all - partitions)}`;
