@@ -68,8 +68,8 @@ interface ReplicaRules {
   staleLogReason(log: PartitionLog, topic: TopicImage): 'removed-partition' | 'deleted-topic' | undefined;
   /** The offset at which the partition began. */
   firstOffset(topic: TopicImage, partition: number): number;
-  /** The partition has deleted all records below this offset, which is at most `firstOffset`. No leader has an earlier log start. */
-  deletedBelow(topic: TopicImage, partition: number): number;
+  /** The partition has deleted all records of the log below this offset, which is at most `firstOffset`. */
+  deletedBelow(log: PartitionLog, topic: TopicImage): number;
   /** The leader epoch that began with the last loss of a removed partition with this index, or -1. */
   formerLossEpoch(topic: TopicImage, partition: number): number;
   /** The reason for which the records of a removed partition go. */

@@ -103,7 +103,7 @@ export class ReplicaRoles {
     const stale = hasRole ? this.#staleLogs.restartReason(replica, topic.image, rules) : undefined;
     const isComplete = image.isr.includes(brokerId) || image.eligibleLeaderReplicas.includes(brokerId);
     const { logStartOffset, logEndOffset } = replica.stored.log;
-    const start = Math.min(rules.deletedBelow(topic.image, replica.partition), logEndOffset) as Offset;
+    const start = Math.min(rules.deletedBelow(replica.stored.log, topic.image), logEndOffset) as Offset;
     const hasMissedDeletion = logStartOffset < start;
     if (isComplete && stale === undefined && cut === undefined && !hasMissedDeletion)
       replica.checkedEpoch = image.leaderEpoch;

@@ -79,3 +79,39 @@ export async function leaderStartsAtMarker(actors: Actors): Promise<void> {
   assert.deepEqual(await cluster.values(2, 1), ['live'], 'the empty follower copies the log');
   await topic.delete();
 }
+
+/** The second fold is undone in its drain, so its end proves no deletion. */
+export async function staleLeaderAfterTwoFolds(actors: Actors): Promise<void> {
+  const topic = await FoldingTopic.create(actors, replicas, { 'min.insync.replicas': 1 });
+  await topic.send({ partition: 1, value: 'deleted' });
+  await actors.cluster.stop(3);
+  await topic.change(1, 'gone', 0);
+  assert.equal(await topic.askGrowth(2), 'NONE');
+  await topic.until('done');
+  await topic.send({ partition: 1, value: 'lost' });
+  await topic.change(1, 'drain');
+  await topic.change(2, 'done');
+  await electUncleanly(actors, topic);
+  assert.deepEqual(await topic.values(1), [], 'the deleted record stays deleted');
+  await topic.delete();
+}
+
+/** Broker 3 has led, and has a value of the key that no other replica got. It then misses the fold. */
+export async function staleLeaderWithUncommittedTail(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  const topic = await FoldingTopic.create(actors, replicas.with(1, [3, 2]), compacted);
+  await topic.send({ partition: 1, value: 'deleted' });
+  cluster.cut(3, 1, 2);
+  await topic.send({ partition: 1, value: 'uncommitted' });
+  assert.equal(cluster.log(3, orders, 1).logEndOffset, 2);
+  await cluster.until(() => topic.leaderOf(1) === 2);
+  cluster.kill(3);
+  cluster.heal();
+  await topic.change(1, 'gone');
+  await topic.send({ partition: 0, value: null });
+  assert.equal(await topic.askGrowth(2), 'NONE');
+  await electUncleanly(actors, topic);
+  assert.deepEqual(await topic.values(1), [], 'the deleted key stays deleted');
+  assert.equal(await topic.send({ partition: 1, value: 'new' }), 1);
+  await topic.delete();
+}

@@ -69,8 +69,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a broker keeps the log of a removed index',
     file: 'broker/features/folds/leader/partition-rules.ts',
-    find: '< firstLeaderEpochOf(',
-    replace: '< 0 * firstLeaderEpochOf(',
+    find: '< Math.max(drainedEpoch,',
+    replace: '< 0 * Math.max(drainedEpoch,',
     expects: /the returned index has only its new records/,
     words: ['missedRemovalAndTruncation'],
   },

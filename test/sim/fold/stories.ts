@@ -30,6 +30,9 @@ export const stories: Readonly<Record<string, (actors: Actors) => Promise<void>>
     drains.staleReplicaOfHiddenPartition,
   'a stale leader of a reopened partition brings no deleted key back': elections.staleLeaderInUndo,
   'a stale leader brings no deleted key back after the end of the undo': elections.staleLeaderAfterUndo,
+  'a replica that has missed two folds brings no deleted record back': elections.staleLeaderAfterTwoFolds,
+  'an uncommitted record of a replica that has missed a fold brings no key back':
+    elections.staleLeaderWithUncommittedTail,
   'a stale leader from a clean election brings no deleted record back': elections.eligibleReplicaMissesDrain,
   'an empty follower copies a reopened partition that starts at a late marker':
     elections.leaderStartsAtMarker,

@@ -21,6 +21,16 @@ test('a log is a leftover if it ends before the first offset or the first epoch 
   }
 });
 
+const logEndingIn = (epoch: number): never =>
+  ({ partition: 1, logEndOffset: 11, epochs: { epochFor: () => epoch } }) as never;
+
+test('a drain still counts after a failback has replaced its fold, and covers the offsets of late markers', () => {
+  const history = [{}, { startOffset: 11, resumeOffset: -1, drainedOffset: 10, drainedEpoch: 3 }];
+  const topic = { fold: { phase: 'done', history } } as never;
+  assert.equal(rules.deletedBelow(logEndingIn(3), topic), 10);
+  assert.equal(rules.deletedBelow(logEndingIn(2), topic), 11);
+});
+
 test('only a finished drain counts as a deletion', () => {
   for (const [what, phase, startOffset, resumeOffset, expected] of [
     ['draining', 'drain', 0, -1, 0],
@@ -33,7 +43,7 @@ test('only a finished drain counts as a deletion', () => {
     ['only the source of a mirror has drained', 'done', 10, -1, 0],
   ] as const) {
     const fold = { phase, from: 2, to: 1, ends: [10], history: [{}, { startOffset, resumeOffset }] };
-    assert.equal(rules.deletedBelow({ fold } as never, 1), expected, what);
+    assert.equal(rules.deletedBelow(logEndingIn(0), { fold } as never), expected, what);
   }
 });
 

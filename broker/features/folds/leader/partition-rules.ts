@@ -18,6 +18,8 @@ import {
 import type { ProducerEntry } from '../../../core/partition/producer-state.ts';
 import type { PartitionRules, RuledLeader } from '../../../host/replication/partition-rules.ts';
 import { foldedState } from '../rules/producer-lanes.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import { offsetAdd } from '../../../../common/base/brand.ts';
 
 type ProducersById = Map<number, ProducerEntry>;
 
@@ -52,9 +54,22 @@ export class InheritedProducers {
 function drainedEnd(topic: FoldedTopic, index: number): number {
   const fold = presentFold(topic);
   if (fold === undefined) return 0;
-  const ends = [fold.history[index]?.resumeOffset ?? 0];
+  // Release 0.3.0 stores no `drainedOffset`. The other ends stand in for it until the next fold.
+  const { drainedOffset = 0, resumeOffset = 0 } = fold.history[index] ?? {};
+  const ends = [drainedOffset, resumeOffset];
   if ((fold.phase === 'gone' || fold.phase === 'undo') && closes(fold, index)) ends.push(endOf(fold, index));
   return Math.max(0, ...ends.filter((end) => end <= startOffsetOf(topic, index)));
+}
+
+const drainedEpochOf = ({ fold }: FoldedTopic, index: number): number =>
+  fold?.history[index]?.drainedEpoch ?? 0;
+
+/** A log from before the drain may have uncommitted records at the offsets of late transaction markers. */
+function deletedBelow({ epochs, logEndOffset, partition }: PartitionLog, topic: FoldedTopic): number {
+  const lastEpoch = epochs.epochFor(offsetAdd(logEndOffset, -1)) ?? Infinity;
+  return lastEpoch < drainedEpochOf(topic, partition)
+    ? startOffsetOf(topic, partition)
+    : drainedEnd(topic, partition);
 }
 
 export const withFoldRules = (
@@ -74,15 +89,18 @@ export const withFoldRules = (
   hasLanes: (leader) => leader.topicImage.fold !== undefined,
   // Recognizes the log of a removed partition, which has the same index as one that a growth has added since.
   staleLogReason(log, topic) {
-    const { logEndOffset, epochs, partition } = log;
+    const { logStartOffset, logEndOffset, epochs, partition } = log;
     if (logEndOffset < startOffsetOf(topic, partition)) return 'removed-partition';
-    // This broker has missed the removal, or a hidden partition has had an unclean election.
-    if ((epochs.latest()?.epoch ?? Infinity) < firstLeaderEpochOf(topic, partition))
+    // Records from before a drain that reach beyond the first offset were never committed.
+    const hasTail = logEndOffset > Math.max(logStartOffset, startOffsetOf(topic, partition));
+    const drainedEpoch = hasTail ? drainedEpochOf(topic, partition) : 0;
+    // This broker has missed the drain or the removal, or a hidden partition has had an unclean election.
+    if ((epochs.latest()?.epoch ?? Infinity) < Math.max(drainedEpoch, firstLeaderEpochOf(topic, partition)))
       return 'removed-partition';
     return usual.staleLogReason(log, topic);
   },
   firstOffset: startOffsetOf,
-  deletedBelow: drainedEnd,
+  deletedBelow,
   formerLossEpoch: ({ fold }, partition) => fold?.history[partition]?.lossEpoch ?? -1,
   removedPartitionReason: () => 'folded',
 });

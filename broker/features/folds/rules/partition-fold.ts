@@ -13,7 +13,7 @@ import type { FoldPartitionsRequest } from '../../../../common/protocol/generate
 import { topicFold, topicFoldIndexHistory } from '../../../../common/protocol/generated/record/topic-fold.ts';
 import { changedSincePlanMessage, ShownTopics } from '../../../../common/protocol/history/shown-topics.ts';
 import { foldVersion, levelRecord } from '../../../core/metadata/features.ts';
-import { closes, isForwarding } from '../../../core/metadata/feature-records/fold.ts';
+import { closes, endOf, isForwarding } from '../../../core/metadata/feature-records/fold.ts';
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
 import { lastLossEpoch } from '../../../core/metadata/partition-image.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
@@ -60,8 +60,10 @@ function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): MetadataRec
         one.lossEpoch,
         closes(changed, index) ? lastLossEpoch(partitions[index]) : -1,
       );
-      if (!isRemoval) return { ...one, lossEpoch };
       const { leaderEpoch } = partitions[index]!;
+      if (before?.phase === 'drain' && closes(changed, index))
+        return { ...one, lossEpoch, drainedOffset: endOf(changed, index), drainedEpoch: leaderEpoch };
+      if (!isRemoval) return { ...one, lossEpoch };
       const firstLeaderEpoch = closes(changed, index) ? leaderEpoch + 1 : one.firstLeaderEpoch;
       return { ...one, leaderEpoch, firstLeaderEpoch, lossEpoch };
     }),

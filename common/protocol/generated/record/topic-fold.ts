@@ -16,11 +16,15 @@ export interface TopicFoldIndexHistory {
   firstLeaderEpoch: number;
   /** The last leader epoch of such a partition that began with a possible loss of records. */
   lossEpoch: number;
+  /** The last finished drain has deleted all records below this offset. */
+  drainedOffset: number;
+  /** The leader epoch at the end of that drain; no record of an earlier epoch is left. */
+  drainedEpoch: number;
   unknownTags?: UnknownTag[];
 }
 
 export function topicFoldIndexHistory(fields: Partial<TopicFoldIndexHistory> = {}): TopicFoldIndexHistory {
-  return { resumeOffset: -1, startOffset: 0, leaderEpoch: -1, firstLeaderEpoch: 0, lossEpoch: -1, ...fields };
+  return { resumeOffset: -1, startOffset: 0, leaderEpoch: -1, firstLeaderEpoch: 0, lossEpoch: -1, drainedOffset: 0, drainedEpoch: 0, ...fields };
 }
 
 export function readTopicFoldIndexHistory(reader: Reader, _version: number): TopicFoldIndexHistory {
@@ -29,6 +33,8 @@ export function readTopicFoldIndexHistory(reader: Reader, _version: number): Top
   const leaderEpoch: number = reader.int32();
   let firstLeaderEpoch: number = 0;
   let lossEpoch: number = -1;
+  let drainedOffset: number = 0;
+  let drainedEpoch: number = 0;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -46,11 +52,23 @@ export function readTopicFoldIndexHistory(reader: Reader, _version: number): Top
         reader.endTag(outer);
         continue;
       }
+      if (tag === 2) {
+        const outer = reader.beginTag(size);
+        drainedOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 3) {
+        const outer = reader.beginTag(size);
+        drainedEpoch = reader.int32();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: TopicFoldIndexHistory = { resumeOffset, startOffset, leaderEpoch, firstLeaderEpoch, lossEpoch };
+  const value: TopicFoldIndexHistory = { resumeOffset, startOffset, leaderEpoch, firstLeaderEpoch, lossEpoch, drainedOffset, drainedEpoch };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -62,7 +80,9 @@ export function writeTopicFoldIndexHistory(writer: Writer, value: TopicFoldIndex
   {
     const has0 = value.firstLeaderEpoch !== 0;
     const has1 = value.lossEpoch !== -1;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has2 = value.drainedOffset !== 0;
+    const has3 = value.drainedEpoch !== 0;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
@@ -75,6 +95,18 @@ export function writeTopicFoldIndexHistory(writer: Writer, value: TopicFoldIndex
       const tagged = writer.beginTag();
       tagged.int32(value.lossEpoch);
       writer.endTag(1, tagged);
+    }
+    if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
+      const tagged = writer.beginTag();
+      tagged.int64(value.drainedOffset);
+      writer.endTag(2, tagged);
+    }
+    if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
+      const tagged = writer.beginTag();
+      tagged.int32(value.drainedEpoch);
+      writer.endTag(3, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
