@@ -22,9 +22,7 @@ import { type BrokerLocation, ownLocation, unknownLocation } from '../core/place
 import { BrokerLifecycle } from '../host/membership/broker-lifecycle.ts';
 import { controllerOnly } from '../host/membership/broker-membership.ts';
 import { ControllerRegistrar } from '../host/controller/controller-registrar.ts';
-import { BrokerCalls } from '../host/broker-calls.ts';
-import { LogComparer } from '../host/controller/log-comparer.ts';
-import { ClusterBalancer } from '../host/controller/cluster-balancer.ts';
+import { controllerWorkers } from './controller-workers.ts';
 import { ClusterController } from '../host/controller/cluster-controller.ts';
 import { FirstVoters } from '../host/formation/first-voters.ts';
 import { Formation, type RestoreFounder } from '../host/formation/formation.ts';
@@ -243,7 +241,7 @@ export class ClusterNode {
       : undefined;
     const configs = new ConfigCache(owner);
     const upkeep = this.#upkeepOf(quorum, configs);
-    const workers = this.#workersOf(quorum, publisher, configs);
+    const workers = controllerWorkers({ ports: this.#networks.toBrokers, cluster, quorum, configs });
     const barrier = new ReadBarrier(this.#networks.toControllers, quorum);
     this.#clusterId = identity.clusterId;
     this.#serve(quorum, controller, { upkeep, clusterId: identity.clusterId });
@@ -303,30 +301,6 @@ export class ClusterNode {
     this.#options.onWait?.(() => firstVoters.problem);
     await firstVoters.wait(() => isAbandoned);
     if (isAbandoned) throw new StartAbandonedError('the new cluster does not have its voters');
-  }
-
-  /** The workers run while this node is the active controller. */
-  #workersOf(
-    controller: QuorumMetadata,
-    metadata: MetadataPublisher,
-    configs: ConfigCache,
-  ): readonly (ClusterBalancer | LogComparer)[] {
-    const { cluster, owner } = this.#options;
-    const ports = this.#networks.toBrokers;
-    const peers = (purpose: string): BrokerPeers => {
-      const clientId = `controller-${owner.brokerId}-${purpose}`;
-      return new BrokerPeers({ ports, metadata, listenerName: cluster.interBrokerListener, clientId });
-    };
-    const shared = { ports, metadata, controller };
-    const calls = new BrokerCalls({ brokerId: owner.brokerId, metadata, peers: peers('elections') });
-    return [
-      new ClusterBalancer({
-        ...shared,
-        brokers: peers('balancer'),
-        config: (image) => configs.brokerConfig(image),
-      }),
-      new LogComparer({ ...shared, configs, calls }),
-    ];
   }
 
   #linkForBroker(

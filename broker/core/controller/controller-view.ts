@@ -27,6 +27,8 @@ export interface ControllerView {
   readonly diskIgnoresCase: boolean;
   /** This controller began with an empty log, or has assigned the last block of producer ids. */
   readonly knowsProducerIds: boolean;
+  /** True if the node takes part in the metadata quorum now. Its broker may still be starting. */
+  readonly answersInQuorum?: ((id: BrokerId) => boolean) | undefined;
   readonly now: WallMs;
   /** Offset that the first record of this decision will have. */
   readonly nextOffset: Offset;

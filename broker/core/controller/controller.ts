@@ -187,9 +187,11 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
   readonly #registrationOffsets = new Map<BrokerId, Offset>();
   readonly #firstOffset: Offset;
   #knowsProducerIds: boolean;
+  readonly #answersInQuorum: ControllerView['answersInQuorum'];
 
   /** `owner` is the broker that runs this controller; `image` is the state from the committed records. */
-  constructor(owner: ConfigOwner, image: MetadataImage) {
+  constructor(owner: ConfigOwner, image: MetadataImage, answersInQuorum?: (id: BrokerId) => boolean) {
+    this.#answersInQuorum = answersInQuorum;
     this.#configs = new ConfigCache(owner);
     this.#owner = owner;
     this.#image = image;
@@ -219,6 +221,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
       formingBrokers: this.#owner.formingBrokers,
       diskIgnoresCase: this.#owner.diskIgnoresCase ?? false,
       knowsProducerIds: this.#knowsProducerIds,
+      answersInQuorum: this.#answersInQuorum,
       now,
       nextOffset: offsetAdd(nextOffset, first.length),
       registrationOffset: (id) => this.#registrationOffsets.get(id) ?? this.#firstOffset,

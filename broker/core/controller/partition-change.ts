@@ -11,7 +11,7 @@
 //
 // A partition without a live member of ISR and ELR has no leader until one returns. Only `unclean.leader.election.enable` allows
 // another replica to lead, which may lose committed records. If all complete replicas are lost, that election waits for a replica that has
-// kept its disk. If several replicas run, it waits until their logs are compared (`automatic-election.ts`).
+// kept its disk. If several replicas run or start, it waits until their logs are compared (`automatic-election.ts`).
 // A feature may allow the election without that setting (`FeatureRules.electsUncleanly`).
 
 import { assert } from '../../../common/base/assert.ts';
@@ -70,6 +70,7 @@ export interface PartitionFacts {
   readonly now: number;
   /** Brokers that an operator drains. They lead only if no other replica can. */
   readonly draining?: ReadonlySet<BrokerId>;
+  readonly answersInQuorum?: ((id: BrokerId) => boolean) | undefined;
   readonly config: Pick<TopicConfig, 'minInsyncReplicas' | 'uncleanLeaderElectionEnable' | 'flushMode'>;
 }
 
@@ -221,8 +222,16 @@ export function automaticCandidates(partition: PartitionImage, brokers: BrokersI
   return usable([...new Set(awaitsDisk ? withDisk : uncleanCandidatesOf(partition))], brokers);
 }
 
-function soleCandidate(partition: PartitionImage, { brokers }: PartitionFacts): readonly BrokerId[] {
-  const candidates = automaticCandidates(partition, brokers);
+/** True if a fenced replica will probably run in a moment, because its node already answers in the quorum. */
+export const hasStartingReplica = (
+  { replicas }: PartitionImage,
+  { brokers, answersInQuorum }: Pick<PartitionFacts, 'brokers' | 'answersInQuorum'>,
+): boolean =>
+  replicas.some((id) => brokerStateOf(brokers, id) === 'fenced' && answersInQuorum?.(id) === true);
+
+function soleCandidate(partition: PartitionImage, facts: PartitionFacts): readonly BrokerId[] {
+  if (hasStartingReplica(partition, facts)) return none;
+  const candidates = automaticCandidates(partition, facts.brokers);
   return candidates.length === 1 ? candidates : none;
 }
 

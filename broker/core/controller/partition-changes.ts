@@ -20,16 +20,21 @@ export class PartitionChanges {
   /** The image after the first records. Its partitions are those from before the decision. */
   readonly #image: MetadataImage;
   readonly #now: number;
+  readonly #answersInQuorum: ControllerView['answersInQuorum'];
   readonly #draining: ReadonlySet<BrokerId>;
   /** Changed partitions by their original image. */
   readonly #changed = new Map<PartitionImage, PartitionImage>();
   #latest: { readonly name: string; readonly config: TopicConfig } | undefined;
 
-  constructor({ image, configs, rules, now }: ControllerView, first: readonly MetadataRecord[] = []) {
+  constructor(
+    { image, configs, rules, now, answersInQuorum }: ControllerView,
+    first: readonly MetadataRecord[] = [],
+  ) {
     this.records = [...first];
     this.#configs = configs;
     this.#rules = rules;
     this.#now = now;
+    this.#answersInQuorum = answersInQuorum;
     const delta = new MetadataDelta(image);
     for (const record of first) delta.apply(record, image.lastContainedOffset);
     this.#image = delta.toImage();
@@ -64,6 +69,7 @@ export class PartitionChanges {
     const value = partitionChange(partition, wanted, {
       brokers: this.#image.brokers,
       draining: this.#draining,
+      answersInQuorum: this.#answersInQuorum,
       now: this.#now,
       config: {
         minInsyncReplicas: config.minInsyncReplicas,

@@ -95,6 +95,13 @@ export class Leadership {
       .some((other) => other.replica.id === replica.id && other.fetchedAt > progress.fetchedAt);
   }
 
+  /** True for the leader, and for a node that has missed at most one fetch. */
+  hears(id: number, now: MonotonicMs): boolean {
+    const isRecent = ({ replica, fetchedAt }: ReplicaProgress): boolean =>
+      replica.id === id && now - fetchedAt < 3 * fetchIntervalMs;
+    return id === this.#self.id || this.#progress.values().some(isRecent);
+  }
+
   progressOf(replica: ReplicaKey): ReplicaProgress | undefined {
     return this.#progress.get(keyOf(replica));
   }

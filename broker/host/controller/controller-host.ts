@@ -30,6 +30,8 @@ export interface ControllerHostOptions {
   /** The broker that this controller runs on. */
   readonly owner: ConfigOwner;
   readonly clock: Clock;
+  /** Undefined without a quorum. */
+  readonly answersInQuorum?: (id: number) => boolean;
   /** Called once when the log accepts no more records. The broker should stop then. */
   readonly onFatal: (error: MetadataLogError) => void;
 }
@@ -61,7 +63,7 @@ export class ControllerHost implements ControllerGate {
 
   constructor(options: ControllerHostOptions) {
     this.#options = options;
-    this.#controller = new Controller(options.owner, options.publisher.image());
+    this.#controller = new Controller(options.owner, options.publisher.image(), options.answersInQuorum);
     this.#nextOffset = options.log.endOffset;
   }
 
@@ -148,7 +150,8 @@ export class ControllerHost implements ControllerGate {
   #startAgain(group: readonly Proposal[], error: MetadataLogError): void {
     const undone = [...group, ...this.#waiting];
     this.#waiting = [];
-    this.#controller = new Controller(this.#options.owner, this.#options.publisher.image());
+    const { owner, publisher, answersInQuorum } = this.#options;
+    this.#controller = new Controller(owner, publisher.image(), answersInQuorum);
     this.#nextOffset = this.#options.log.endOffset;
     if (error.problem === 'offset-taken') {
       for (const proposal of undone) proposal.decideAgain();

@@ -1,5 +1,6 @@
 // Compares the logs of the running replicas for automatic unclean elections, on the active controller only. A partition with several such
 // replicas stays without a leader until they have answered. The controller then elects (`core/controller/automatic-election.ts`).
+// The election also waits for a replica that is starting: the node that restores a quorum registers later.
 
 import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
 import type { TimerHandle } from '../../../common/port/timers.ts';
@@ -8,7 +9,7 @@ import { describeReplicaApi } from '../../../common/protocol/generated/describe-
 import type { ConfigCache } from '../../core/config/config-cache.ts';
 import type { ComparedLogs, ReplicaReach } from '../../core/controller/automatic-election.ts';
 import { featureRules } from '../../core/controller/feature-rules.ts';
-import { automaticCandidates } from '../../core/controller/partition-change.ts';
+import { automaticCandidates, hasStartingReplica } from '../../core/controller/partition-change.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
 import { storedTopic, storedTopics, type TopicImage } from '../../core/metadata/topics.ts';
 import { processInParallel } from '../../../common/flow/parallel-work.ts';
@@ -25,6 +26,7 @@ export interface LogComparerOptions {
   /** The controller of this node. */
   readonly controller: ControllerGate;
   readonly calls: BrokerCalls;
+  readonly answersInQuorum: (id: BrokerId) => boolean;
 }
 
 interface Election {
@@ -37,6 +39,8 @@ interface Election {
 const apiLevel = 3;
 /** A replica that does not answer for this time loses the election. The broker of a dead one is fenced before. */
 const patienceMs = 20_000;
+/** Time for a starting replica to open its logs and to register. */
+const startPatienceMs = 10_000;
 const retryMs = 500;
 const electionsInFlight = 32;
 
@@ -50,8 +54,8 @@ export class LogComparer {
   readonly #options: LogComparerOptions;
   /** The topics that have a partition without a leader. Defined while this node is the active controller. */
   #leaderless: Set<TopicId> | undefined;
-  /** The time of the first unanswered question of each election, by topic id, partition and leader epoch. */
-  #unansweredSince = new Map<string, number>();
+  /** The time at which each election began to wait, by topic id, partition and leader epoch. */
+  #waitingSince = new Map<string, number>();
   #timer: TimerHandle | undefined;
   #isComparing = false;
 
@@ -108,11 +112,11 @@ export class LogComparer {
   }
 
   async #compare(): Promise<void> {
-    const { ports, controller } = this.#options;
+    const { ports, controller, metadata, answersInQuorum } = this.#options;
     this.#timer = undefined;
     const elections = this.#dueElections(this.#leaderless!);
-    const earlier = this.#unansweredSince;
-    this.#unansweredSince = new Map();
+    const earlier = this.#waitingSince;
+    this.#waitingSince = new Map();
     if (elections.length === 0) return;
     this.#isComparing = true;
     const comparisons: ComparedLogs[] = [];
@@ -122,11 +126,17 @@ export class LogComparer {
       () => electionsInFlight,
       async (election) => {
         const { topic, index, candidates } = election;
-        const { leaderEpoch } = topic.partitions[index]!;
-        const answers = await this.#askAll(election, silent);
+        const partition = topic.partitions[index]!;
+        const { leaderEpoch } = partition;
         const key = `${topic.id} ${index} ${leaderEpoch}`;
         const since = earlier.get(key) ?? ports.clock.monotonic();
-        if (answers.includes(undefined)) this.#unansweredSince.set(key, since);
+        this.#waitingSince.set(key, since);
+        const isStarting = hasStartingReplica(partition, {
+          brokers: metadata.image().brokers,
+          answersInQuorum,
+        });
+        if (isStarting && ports.clock.monotonic() - since < startPatienceMs) return;
+        const answers = candidates.length === 1 ? [] : await this.#askAll(election, silent);
         if (answers.includes(undefined) && ports.clock.monotonic() - since < patienceMs) return;
         const replicas = candidates.map((broker, at) => answers[at] ?? nothingOn(broker));
         comparisons.push({ topicId: topic.id, index, leaderEpoch, replicas });

@@ -171,6 +171,10 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     return this.node.raft.leaderId;
   }
 
+  /** Only the leader knows it. */
+  readonly answersInQuorum = (id: number): boolean =>
+    this.node.raft.leadership?.hears(id, this.#options.ports.clock.monotonic()) === true;
+
   endpoint(): Endpoint | undefined {
     return this.node.leader;
   }
@@ -310,6 +314,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
       publisher: this.publisher,
       owner,
       clock,
+      answersInQuorum: this.answersInQuorum,
       onFatal: (error) => this.#fail(error),
     });
     this.#controller = { host, leadership };
