@@ -29,7 +29,6 @@ import { Formation, type RestoreFounder } from '../host/formation/formation.ts';
 import { HeldMetadata, type MetadataPublisher } from '../host/metadata/metadata-view.ts';
 import type { ClusterLink } from '../host/cluster-link.ts';
 import { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
-import { leaderProblem } from '../host/raft/quorum-status.ts';
 import { ReadBarrier } from '../host/quorum/read-barrier.ts';
 import { VoterRequests } from '../host/raft/voter-requests.ts';
 import { VoterUpkeep } from '../host/raft/voter-upkeep.ts';
@@ -63,6 +62,7 @@ import { deleteTopicsApi } from '../../common/protocol/generated/delete-topics.t
 import { unlessRefused } from '../server/api/topics/delete-topics.ts';
 import { keepingError } from '../core/controller/topics/topic-undeletion.ts';
 import type { ApiError } from '../core/controller/api-error.ts';
+import { LineageGate } from '../host/metadata/lineage-gate.ts';
 
 export interface ElectedNode extends Pick<ClusterNodeOptions, 'ports' | 'loaded'> {
   readonly place: FolderPlace;
@@ -100,6 +100,7 @@ export class StartAbandonedError extends Error {
 interface ClusterNodeParts {
   readonly formation: Formation;
   readonly networks: PeerNetworks;
+  readonly lineage: LineageGate;
   readonly security: (listener: string) => ListenerSecurity;
 }
 
@@ -111,6 +112,7 @@ function guardedUnless(isOpen: () => boolean, route: AnyRoute, guard: RouteGuard
 export class ClusterNode {
   /** The broker of this node uses them too. */
   readonly quotas: ClientQuotas;
+  readonly lineage: LineageGate;
   readonly #options: ClusterNodeOptions;
   readonly #networks: PeerNetworks;
   /** The listeners for other nodes of the quorum. */
@@ -125,10 +127,12 @@ export class ClusterNode {
   #controller: ClusterController | undefined;
   quorum: QuorumMetadata | undefined;
 
-  private constructor(options: ClusterNodeOptions, { formation, networks, security }: ClusterNodeParts) {
+  private constructor(options: ClusterNodeOptions, parts: ClusterNodeParts) {
+    const { formation, networks, lineage, security } = parts;
     const { ports, loaded } = options;
     this.#options = options;
     this.#networks = networks;
+    this.lineage = lineage;
     this.#formation = formation;
     this.quotas = new ClientQuotas(ports.clock, loaded.config);
     this.incarnationId = ports.random.uuid();
@@ -146,6 +150,7 @@ export class ClusterNode {
       credentials: () => (this.quorum?.publisher.image() ?? emptyImage).keyed,
       clusterId: () => this.#clusterId,
       precedesMetadata: true,
+      lineage,
       routes: [describeNode, saslHandshakeRoute(), saslAuthenticateRoute()],
       guard:
         guard && ((route) => (route === describeNode ? guardedUnless(isOpen, route, guard) : guard(route))),
@@ -173,7 +178,9 @@ export class ClusterNode {
     // The static settings apply until there is metadata.
     const security = (listener: string): ListenerSecurity =>
       listenerSecurity(() => configs.layers(node?.quorum?.publisher.image() ?? emptyImage), listener);
-    const networks = await peerNetworks(options, security);
+    const hasLeader = (): boolean => node?.quorum?.node.raft.hasLiveLeader === true;
+    const lineage = new LineageGate(ports.logger, hasLeader);
+    const networks = await peerNetworks(options, security, lineage);
     const formation = new Formation({
       ports: networks.toControllers,
       directory,
@@ -184,11 +191,12 @@ export class ClusterNode {
       hasExisted,
       isControllerOnly: !cluster.isBroker,
       location: ownLocation(loaded.config, cluster.hostName),
-      hasLeader: () => node?.quorum?.node.raft.hasLiveLeader === true,
+      hasLeader,
+      gate: lineage,
       restore: options.restore,
       requestTimeoutMs: loaded.config.controllerQuorumRequestTimeoutMs,
     });
-    node = new ClusterNode(options, { formation, networks, security });
+    node = new ClusterNode(options, { formation, networks, lineage, security });
     void ending.then(() => formation.stop());
     options.onWait?.(() => formation.problem);
     try {
@@ -255,7 +263,7 @@ export class ClusterNode {
       await quorum.close();
       await this.endpoint.close();
     };
-    this.#options.onWait?.(() => leaderProblem(node) ?? 'the metadata is not complete yet');
+    this.#options.onWait?.(() => quorum.startProblem);
     let isStarting = true;
     void ending.then(() => (isStarting ? close() : undefined));
     upkeep.start();
@@ -349,6 +357,7 @@ export class ClusterNode {
       logDirectory: loaded.dataDirectories[0]!,
       withoutReserve,
       clusterId,
+      lineage: this.lineage,
       self: { id: owner.brokerId, directoryId, endpoints: cluster.advertisedControllerListeners },
       isFounder: isFounder && cluster.isController,
       listenerName: cluster.controllerListener,

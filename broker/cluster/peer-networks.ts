@@ -8,6 +8,7 @@ import { secureNetwork } from '../../common/peer/secure-network.ts';
 import { ConnectError, TlsError } from '../../common/port/network.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { LogLimiter } from '../server/log-limiter.ts';
+import type { PeerStamps } from '../../common/peer/peer-connection.ts';
 
 export interface PeerNetworks {
   readonly toControllers: BrokerPorts;
@@ -16,9 +17,11 @@ export interface PeerNetworks {
 
 /** Rejects with TlsError. */
 export async function peerNetworks(
-  { ports, cluster }: { readonly ports: BrokerPorts; readonly cluster: ClusterConfig },
+  { ports: plain, cluster }: { readonly ports: BrokerPorts; readonly cluster: ClusterConfig },
   security: (listener: string) => ListenerSecurity,
+  stamps: PeerStamps,
 ): Promise<PeerNetworks> {
+  const ports = { ...plain, stamps };
   // A node repeats a failed handshake many times a second.
   const logger = new LogLimiter({ ...ports, linesPerPeriod: 2, periodMs: connectionLimits.logPeriodMs });
   const secured = async (
@@ -29,7 +32,7 @@ export async function peerNetworks(
       ? ports
       : {
           ...ports,
-          network: await secureNetwork({ ...ports, logger }, { ...security(listener), listener, role }),
+          network: await secureNetwork({ ...plain, logger }, { ...security(listener), listener, role }),
         };
   return {
     toControllers: await secured('controller', cluster.controllerListener),

@@ -17,6 +17,8 @@ import type { ClientsPart } from './client-list.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
+import { lineageIn } from '../core/metadata/lineage.ts';
+import { LineageGate } from '../host/metadata/lineage-gate.ts';
 
 export interface EndpointPart extends Part {
   readonly endpoint: KafkaEndpoint;
@@ -41,6 +43,13 @@ function servedRoutes(
   return [...routes, apiVersionsRoute({ routes, features, identity: storage.identity })];
 }
 
+/** A single broker may be restored at the address of a node whose cluster still calls it. */
+function gateOfSingleBroker({ ports, storage, image }: BrokerContext): LineageGate {
+  const gate = new LineageGate(ports.logger);
+  gate.update(storage.identity.clusterId, lineageIn(image().configs), { epoch: 0, endOffset: 0 });
+  return gate;
+}
+
 export function endpointPart(
   context: BrokerContext,
   { replicas }: PartitionsPart,
@@ -57,6 +66,7 @@ export function endpointPart(
     credentials: () => image().keyed,
     clusterId: () => storage.identity.clusterId,
     routes: served,
+    lineage: node?.lineage ?? gateOfSingleBroker(context),
     guard: authorizer?.guard,
     admission: new PendingBytesAdmission({
       timers,

@@ -9,6 +9,7 @@ import {
 } from '../core/config/config-validation.ts';
 import { configResourceType, type ConfigsImage } from '../core/metadata/configs.ts';
 import type { Logger } from '../../common/port/logger.ts';
+import { lineageSetting } from '../core/metadata/lineage.ts';
 
 const kinds = [
   ['topic', topicConfigProblem],
@@ -23,6 +24,7 @@ export function warnOfIdleValues(stored: ConfigsImage, config: BrokerConfig, log
     for (const { resource, values } of stored.byResource.values()) {
       if (resource.type !== configResourceType[kind]) continue;
       for (const [setting, text] of values) {
+        if (setting === lineageSetting) continue;
         const reason = named.has(setting) ? undefined : problemOf(setting, text);
         if (reason === undefined) continue;
         named.add(setting);

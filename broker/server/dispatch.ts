@@ -13,7 +13,7 @@ import { printable } from '../../common/base/printable.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import { apiKey } from '../../common/protocol/api-keys.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
-import { writeResponseHeader, type RequestHeader } from '../../common/protocol/frame.ts';
+import { readStamp, writeResponseHeader, type RequestHeader } from '../../common/protocol/frame.ts';
 import { ProtocolError } from '../../common/protocol/protocol-error.ts';
 import { Reader } from '../../common/protocol/reader.ts';
 import type { ApiDescription } from '../../common/protocol/schema.ts';
@@ -26,6 +26,7 @@ import type { ConnectionInfo } from './request-context.ts';
 import { AbandonedError, type RequestSlicer } from './request-slicer.ts';
 import type { Steps } from '../../common/protocol/steps/steps.ts';
 import { readInSteps } from '../../common/protocol/steps/read-in-steps.ts';
+import type { StampCheck } from './lineage-refusal.ts';
 
 const nothing: Uint8Array = new Uint8Array(0);
 
@@ -63,14 +64,16 @@ function refusalOf({ api }: AnyRoute, version: number, reader: Reader): Protocol
 export class Dispatcher {
   readonly #routes: (AnyRoute | undefined)[] = [];
   readonly #logger: Logger;
+  readonly #checkStamp: StampCheck | undefined;
   /** Without it, each request is decoded and handled at once. */
   readonly slicer: RequestSlicer | undefined;
   /** Shared by all frames, since each frame is decoded completely before the next one. */
   readonly #reader = new Reader(nothing);
 
-  constructor(routes: readonly AnyRoute[], logger: Logger, slicer?: RequestSlicer) {
+  constructor(routes: readonly AnyRoute[], logger: Logger, slicer?: RequestSlicer, checkStamp?: StampCheck) {
     this.add(routes);
     this.#logger = logger;
+    this.#checkStamp = checkStamp;
     this.slicer = slicer;
     if (slicer === undefined) return;
     this.#reader.delegateLists(elementsAtOnce, () => {
@@ -105,7 +108,7 @@ export class Dispatcher {
     const key = reader.int16();
     const apiVersion = reader.int16();
     const correlationId = reader.int32();
-    const route = this.route(frame);
+    let route = this.route(frame);
     if (route === undefined) throw new ProtocolError(`API ${key} is not served`);
     const api = route.api;
     const decodesOldVersions = key === apiKey.Produce || route.minVersion < api.minVersion;
@@ -114,12 +117,15 @@ export class Dispatcher {
     if (!readable && key !== apiKey.ApiVersions) throw refusalOf(route, apiVersion, reader);
     let clientId: string | null = null;
     let body: object = {};
+    let stamp: string | undefined;
     if (readable) {
       clientId = reader.stringOrNull();
-      if (apiVersion >= api.flexibleVersion) reader.skipTags();
+      if (apiVersion >= api.flexibleVersion) stamp = readStamp(reader);
       body = api.readRequest(reader, apiVersion);
     }
     const header: RequestHeader = { apiKey: key, apiVersion, correlationId, clientId };
+    if (stamp !== undefined)
+      route = this.#checkStamp?.(route, header, stamp, connection.remoteAddress) ?? route;
     const responseVersion = readable ? apiVersion : 0;
     const { chunk } = frame;
     const bytes = frame.end - frame.start;

@@ -29,6 +29,8 @@ import type { SaslListener } from './connection/sasl-session.ts';
 import { ResponseFlusher } from './connection/response-flusher.ts';
 import { WriterPool } from './connection/writer-pool.ts';
 import { RequestSlicer } from './request-slicer.ts';
+import { stampCheck } from './lineage-refusal.ts';
+import type { LineageGate } from '../host/metadata/lineage-gate.ts';
 
 export interface EndpointOptions {
   readonly ports: BrokerPorts;
@@ -43,6 +45,8 @@ export interface EndpointOptions {
   /** True for the endpoint of a controller, which the nodes need before they have metadata. */
   readonly precedesMetadata?: boolean;
   readonly routes: readonly AnyRoute[];
+  /** Without it, the nodes of all lineages are served. */
+  readonly lineage?: LineageGate;
   /** Checks the rights of clients on all routes, also on those that are added later. Undefined without an authorizer. */
   readonly guard?: RouteGuard | undefined;
   readonly admission: Admission;
@@ -78,8 +82,10 @@ export class KafkaEndpoint {
       idleMs,
       bounds: boundsOf(options.config),
     });
+    const slicer = new RequestSlicer(timers.budget, clock);
+    const checkStamp = options.lineage && stampCheck(options.lineage, options.precedesMetadata === true);
     this.#services = {
-      dispatcher: new Dispatcher(this.#guarded(routes), logger, new RequestSlicer(timers.budget, clock)),
+      dispatcher: new Dispatcher(this.#guarded(routes), logger, slicer, checkStamp),
       admission,
       observer,
       clock,

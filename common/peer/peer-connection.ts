@@ -16,7 +16,8 @@ import {
   type StreamHandler,
 } from '../port/network.ts';
 import type { TimerHandle, Timers } from '../port/timers.ts';
-import { readResponseHeader, writeRequestHeader } from '../protocol/frame.ts';
+import { apiKey } from '../protocol/api-keys.ts';
+import { readStamp, writeRequestHeader } from '../protocol/frame.ts';
 import { ProtocolError } from '../protocol/protocol-error.ts';
 import { Reader } from '../protocol/reader.ts';
 import type { Api } from '../protocol/schema.ts';
@@ -39,7 +40,14 @@ export class PeerError extends Error {
 export const isPeerFailure = (error: unknown): error is ConnectError | PeerError =>
   error instanceof ConnectError || error instanceof PeerError;
 
+/** A node of a cluster puts its stamp on each request. A response with a stamp is a refusal, and has no body. */
+export interface PeerStamps {
+  readonly encodedStamp: Uint8Array | undefined;
+  onRefused(stamp: string, address: string): void;
+}
+
 export interface PeerPorts {
+  readonly stamps?: PeerStamps;
   readonly network: Pick<Network, 'connect'>;
   readonly timers: Timers;
   /**
@@ -70,7 +78,7 @@ export interface PeerSession {
 
 interface PendingCall {
   readonly start: () => void;
-  /** Decodes the response and resolves the call. */
+  /** Decodes the response after its correlation id, and settles the call. */
   readonly onAnswer: (frame: Reader, chunk: Chunk | undefined) => void;
   readonly onError: (error: PeerError) => void;
   timer: TimerHandle | undefined;
@@ -82,6 +90,7 @@ export class PeerConnection implements StreamHandler {
   readonly #stream: Stream;
   readonly #timers: Timers;
   readonly #clientId: string;
+  readonly #stamps: PeerStamps | undefined;
   readonly #isPooled: boolean;
   readonly #assembler: FrameAssembler;
   readonly #inFlight = new Map<number, PendingCall>();
@@ -92,9 +101,14 @@ export class PeerConnection implements StreamHandler {
   #failure: PeerError | undefined;
   #isRenewing = false;
 
-  constructor(stream: Stream, { timers, pool }: PeerPorts, name: { address: string; clientId: string }) {
+  constructor(
+    stream: Stream,
+    { timers, pool, stamps }: PeerPorts,
+    name: { address: string; clientId: string },
+  ) {
     this.address = name.address;
     this.#clientId = name.clientId;
+    this.#stamps = stamps;
     this.#stream = stream;
     this.#timers = timers;
     this.#isPooled = pool !== undefined;
@@ -125,8 +139,11 @@ export class PeerConnection implements StreamHandler {
     const pending: PendingCall = {
       start: () => this.#start(call, pending),
       onAnswer: (frame, chunk) => {
-        readResponseHeader(frame, call.api.key, call.version >= call.api.flexibleVersion);
-        resolve(call.read(frame, chunk));
+        const hasTags = call.version >= call.api.flexibleVersion && call.api.key !== apiKey.ApiVersions;
+        const stamp = hasTags ? readStamp(frame) : undefined;
+        if (stamp === undefined) return resolve(call.read(frame, chunk));
+        this.#stamps?.onRefused(stamp, this.address);
+        reject(new PeerError('bad-answer', `${this.address} has another history of the cluster`));
       },
       onError: reject,
       timer: undefined,
@@ -200,7 +217,7 @@ export class PeerConnection implements StreamHandler {
     writer.take();
     const endFrame = writer.beginFrame();
     const header = { apiKey: api.key, apiVersion: version, correlationId, clientId: this.#clientId };
-    writeRequestHeader(writer, header, version >= api.flexibleVersion);
+    writeRequestHeader(writer, header, version >= api.flexibleVersion, this.#stamps?.encodedStamp);
     write(writer);
     endFrame();
     this.#stream.write(writer.take(), () => undefined);
@@ -249,7 +266,7 @@ export class PeerConnection implements StreamHandler {
   #onFrame(frame: Frame): boolean {
     const bytes = this.#isPooled ? frame.bytes.subarray(frame.start, frame.end) : keptBytes(frame);
     const reader = new Reader(bytes, 0, bytes.length, peerLimits.answerElementsMax);
-    const correlationId = new Reader(bytes).int32();
+    const correlationId = reader.int32();
     const pending = this.#inFlight.get(correlationId);
     if (pending === undefined) throw new ProtocolError(`no request has the correlation id ${correlationId}`);
     // The reader may close the connection, which releases the chunk.

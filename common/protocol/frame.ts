@@ -5,7 +5,7 @@
 
 import { apiKey } from './api-keys.ts';
 import type { Reader } from './reader.ts';
-import type { Writer } from './writer.ts';
+import { Writer } from './writer.ts';
 
 export interface RequestHeader {
   readonly apiKey: number;
@@ -17,12 +17,45 @@ export interface RequestHeader {
 /** Length of the fields that start each request: api key, api version, correlation id. */
 export const headerPrefixBytes = 8;
 
-export function writeRequestHeader(writer: Writer, header: RequestHeader, flexible: boolean): void {
+/** The tagged field of both headers in which a node tells its lineage (`broker/host/metadata/lineage-gate.ts`). */
+const stampTag = 10_000;
+
+/** Returns the tagged fields of a header. */
+export function encodeStamp(stamp: string): Uint8Array {
+  const writer = new Writer(256);
+  writer.uvarint(1);
+  const value = writer.beginTag();
+  value.string(stamp);
+  writer.endTag(stampTag, value);
+  return writer.toBytes();
+}
+
+/** Reads the tagged fields of a header. */
+export function readStamp(reader: Reader): string | undefined {
+  let stamp: string | undefined;
+  for (let count = reader.tagCount(); count > 0; count--) {
+    const tag = reader.uvarint();
+    const outer = reader.beginTag(reader.uvarint());
+    if (tag === stampTag) stamp = reader.string();
+    reader.position = reader.limit;
+    reader.endTag(outer);
+  }
+  return stamp;
+}
+
+export function writeRequestHeader(
+  writer: Writer,
+  header: RequestHeader,
+  flexible: boolean,
+  tags?: Uint8Array,
+): void {
   writer.int16(header.apiKey);
   writer.int16(header.apiVersion);
   writer.int32(header.correlationId);
   writer.stringOrNull(header.clientId);
-  if (flexible) writer.uvarint(0);
+  if (!flexible) return;
+  if (tags === undefined) writer.uvarint(0);
+  else writer.raw(tags);
 }
 
 export function readResponseHeader(reader: Reader, key: number, flexible: boolean): number {

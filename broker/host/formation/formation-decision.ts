@@ -9,6 +9,7 @@
 
 import type { BrokerLocation } from '../../core/placement/location.ts';
 import { isSameReplica, type ReplicaKey } from '../../core/raft/voter-set.ts';
+import { type Lineage, newestLineageFirst } from '../../core/metadata/lineage.ts';
 
 /** What a node tells about itself. */
 export interface NodeStatus extends ReplicaKey {
@@ -23,6 +24,7 @@ export interface NodeStatus extends ReplicaKey {
   readonly wantsRestore?: boolean;
   /** It has data, but it stops or knows no leader of the metadata quorum. */
   readonly hasNoLeader?: boolean;
+  readonly lineage?: Lineage | undefined;
   /** Only a node without data tells it. */
   readonly location?: BrokerLocation | undefined;
 }
@@ -91,6 +93,12 @@ export function nextStep(self: ReplicaKey, answers: Answers, rules: FormationRul
     );
   return { kind: 'join', clusterId: clusterId! };
 }
+
+/** Nodes from before a restore may have a leader too. Undefined if no node with a leader tells its lineage. */
+export const lineageToJoin = (answers: Answers): Lineage | undefined =>
+  knownNodes(answers)
+    .flatMap(({ node }) => (node.clusterId === undefined || node.hasNoLeader ? [] : (node.lineage ?? [])))
+    .sort(newestLineageFirst)[0];
 
 const idsOf = (nodes: readonly ReplicaKey[]): string =>
   nodes

@@ -35,7 +35,7 @@ export async function askStatus(
   }
   if (response.errorCode !== errorCode.NONE) return undefined;
   const { nodeId: id, directoryId, clusterId, hasMetAll, met } = response;
-  const { isControllerOnly, wantsRestore, hasNoLeader, rack, machine } = response;
+  const { isControllerOnly, wantsRestore, hasNoLeader, rack, machine, lineage } = response;
   return {
     id,
     directoryId,
@@ -44,6 +44,7 @@ export async function askStatus(
     ...(isControllerOnly && { isControllerOnly }),
     ...(wantsRestore && { wantsRestore }),
     ...(hasNoLeader && { hasNoLeader }),
+    ...(lineage !== null && { lineage }),
     ...((rack ?? machine) !== null && { location: { rack, machine } }),
     met: met.map((node) => ({ id: node.nodeId, directoryId: node.directoryId })),
   };
@@ -74,6 +75,7 @@ export function encodeStatus(status: NodeStatus | undefined): DescribeNodeRespon
     isControllerOnly,
     wantsRestore,
     hasNoLeader,
+    lineage: status.lineage ?? null,
     ...status.location,
   });
 }

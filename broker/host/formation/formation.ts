@@ -15,11 +15,13 @@ import { withSpace } from '../start-space.ts';
 import {
   type FormationRules,
   type FormationStep,
+  lineageToJoin,
   nextStep,
   type NodeStatus,
   statusWithoutData,
 } from './formation-decision.ts';
 import { askStatus } from './formation-wire.ts';
+import type { LineageGate } from '../metadata/lineage-gate.ts';
 
 /** Gives the folder its identity, with the metadata of a restore point. `brokers` are those of the list of peers. */
 export type RestoreFounder = (
@@ -39,6 +41,7 @@ export interface FormationOptions extends Omit<FormationRules, 'wantsRestore'> {
   readonly location?: BrokerLocation;
   /** True while this node leads the metadata quorum, or hears its leader. */
   readonly hasLeader: () => boolean;
+  readonly gate?: Pick<LineageGate, 'lineage' | 'expect'>;
   readonly restore?: RestoreFounder | undefined;
 }
 
@@ -73,7 +76,8 @@ export class Formation {
     const own = { clusterId: this.#clusterId, isControllerOnly, wantsRestore: restore !== undefined };
     const hasNoLeader = this.#clusterId !== undefined && (this.#isStopped || !this.#options.hasLeader());
     const location = this.#clusterId === undefined ? this.#options.location : undefined;
-    return { ...statusWithoutData(self, this.#answers), ...own, hasNoLeader, location };
+    const lineage = this.#options.gate?.lineage;
+    return { ...statusWithoutData(self, this.#answers), ...own, hasNoLeader, location, lineage };
   }
 
   /** Tells why there is no cluster yet. */
@@ -94,6 +98,8 @@ export class Formation {
       this.#directoryId = directoryId;
       await this.#agree();
       if (this.#isStopped || this.#step.kind === 'ask') return undefined;
+      const lineage = lineageToJoin(this.#answers);
+      if (lineage !== undefined) this.#options.gate?.expect(lineage);
       const isFounder = this.#step.kind === 'found';
       if (isFounder && restore !== undefined) await restore(directoryId, this.#brokersMet());
       else {

@@ -43,6 +43,9 @@ import { MetadataPublisher } from '../metadata/metadata-view.ts';
 import { QuorumNode } from '../raft/quorum-node.ts';
 import { QuorumPeers } from '../raft/quorum-peers.ts';
 import type { RaftLog } from '../metadata-log/raft-log.ts';
+import { lineageIn } from '../../core/metadata/lineage.ts';
+import type { LineageGate } from '../metadata/lineage-gate.ts';
+import { leaderProblem } from '../raft/quorum-status.ts';
 
 export interface QuorumMetadataOptions {
   readonly ports: BrokerPorts;
@@ -50,6 +53,7 @@ export interface QuorumMetadataOptions {
   readonly logDirectory: string;
   readonly withoutReserve: boolean;
   readonly clusterId: string;
+  readonly lineage: LineageGate;
   readonly self: Voter;
   /** True if this node is the first voter, in a cluster whose log has no voters yet. */
   readonly isFounder: boolean;
@@ -108,6 +112,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     this.#first = delta;
     this.#next = log.endOffset;
     this.#epoch = log.epoch;
+    this.#updateStamp();
     this.publisher.subscribe(({ lastContainedOffset }, { features }) => {
       if ([mirrorVersion, walVersion].some((name) => features.changed.get(name) === 0))
         this.#levelLoweredAt = lastContainedOffset;
@@ -150,6 +155,11 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     this.#onActive = onActive;
     this.node.start();
     return this.#caughtUp.promise;
+  }
+
+  /** Tells why `start` has not resolved yet. */
+  get startProblem(): string {
+    return this.#options.lineage.problem ?? leaderProblem(this.node) ?? 'the metadata is not complete yet';
   }
 
   get isHere(): boolean {
@@ -246,6 +256,14 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     this.#epoch = epoch;
     if (this.#first === undefined) this.publisher.publish(delta.toImage(), delta);
     else this.#first = delta;
+    this.#updateStamp();
+  }
+
+  #updateStamp(): void {
+    const { lineage, clusterId, isFounder } = this.#options;
+    const configs = this.#first?.configs.toImage() ?? this.publisher.image().configs;
+    const applied = this.#next > 0 || isFounder ? lineageIn(configs) : undefined;
+    lineage.update(clusterId, applied, { epoch: this.#epoch, endOffset: this.#next });
   }
 
   async #applyBatches(highWatermark: Offset): Promise<void> {
@@ -267,8 +285,9 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     }
     assert(this.#next > from, 'committed metadata is missing in the log');
     this.#epoch = this.log.position.epochBefore(this.#next);
-    if (this.#first !== undefined) return;
+    if (this.#first !== undefined) return this.#updateStamp();
     if (hasChanged) this.publisher.publish(delta.toImage(), delta);
+    this.#updateStamp();
     this.#maybeSnapshot();
   }
 
@@ -298,6 +317,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     const onCommitted = (end: Offset): void => {
       this.#next = end;
       this.#epoch = leadership.epoch;
+      this.#updateStamp();
     };
     const log = new LeaderLog({
       node: this.node,

@@ -2,7 +2,7 @@
 // metadata log makes this broker the only voter. So it leads after its next start, and commits all records of its log.
 //
 // The lost voters may have committed records that this log lacks. This cannot be detected, so `readQuorum` first shows the administrator
-// what the log has.
+// what the log has. A node that returns with such records is refused (`../metadata/lineage-gate.ts`).
 //
 // The recovery skips the producer ids that the lost voters may have assigned. In a cluster with a bucket, it also skips the leader epochs of
 // forgotten leaders, because these may have uploaded objects.
@@ -31,6 +31,7 @@ import { encodeMetadataBatch, type MetadataBatchStart } from '../metadata-log/me
 import { metadataFolderName, openMetadataFolder } from '../metadata-log/metadata-folder.ts';
 import { replayMetadata } from '../metadata-log/metadata-replay.ts';
 import { positionOf, readRaftLog } from '../metadata-log/stored-raft-log.ts';
+import { lineageIn, lineageRecord } from '../../core/metadata/lineage.ts';
 
 /** More elections than the lost voters can have had without this node. */
 const quorumEpochJump = 1_000;
@@ -74,9 +75,12 @@ export function readQuorum({ disk, crc32c, logDirectory }: QuorumRecoveryOptions
 /** Makes `self` the only voter. Rejects with MetadataLogError and DiskError. */
 export async function makeOnlyVoter(self: ReplicaKey, options: QuorumRecoveryOptions): Promise<void> {
   const { disk, crc32c, clock } = options;
-  const { image } = readQuorum(options);
+  const { image, epoch: lastEpoch, endOffset } = readQuorum(options);
+  const step = { timeMs: clock.wall(), id: self.directoryId, epoch: lastEpoch, endOffset };
   const counted = restoreStateRecords({ recoveries: restoreStateOf(image).recoveries + 1 });
   const records = [
+    // It comes first, so that each log with the new epoch has the new lineage.
+    lineageRecord(lineageIn(image.configs), step),
     skippedProducerIdsRecord(image, recoverySkips * copyProducerIdJump),
     ...(image.features.has(remoteVersion) ? [...counted, ...skippedEpochRecords(image, recoverySkips)] : []),
   ];

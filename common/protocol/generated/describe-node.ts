@@ -94,11 +94,13 @@ export interface DescribeNodeResponse {
   rack: string | null;
   /** Likewise. */
   machine: string | null;
+  /** The restore and the recoveries in its metadata; null: it has none yet, or an older release. */
+  lineage: string | null;
   unknownTags?: UnknownTag[];
 }
 
 export function describeNodeResponse(fields: Partial<DescribeNodeResponse> = {}): DescribeNodeResponse {
-  return { errorCode: 0, nodeId: 0, directoryId: zeroUuid, clusterId: null, hasMetAll: false, met: [], isControllerOnly: false, wantsRestore: false, hasNoLeader: false, rack: null, machine: null, ...fields };
+  return { errorCode: 0, nodeId: 0, directoryId: zeroUuid, clusterId: null, hasMetAll: false, met: [], isControllerOnly: false, wantsRestore: false, hasNoLeader: false, rack: null, machine: null, lineage: null, ...fields };
 }
 
 export function readDescribeNodeResponse(reader: Reader, version: number): DescribeNodeResponse {
@@ -117,6 +119,7 @@ export function readDescribeNodeResponse(reader: Reader, version: number): Descr
   let hasNoLeader: boolean = false;
   let rack: string | null = null;
   let machine: string | null = null;
+  let lineage: string | null = null;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -152,11 +155,17 @@ export function readDescribeNodeResponse(reader: Reader, version: number): Descr
         reader.endTag(outer);
         continue;
       }
+      if (tag === 5) {
+        const outer = reader.beginTag(size);
+        lineage = reader.compactStringOrNull();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeNodeResponse = { errorCode, nodeId, directoryId, clusterId, hasMetAll, met, isControllerOnly, wantsRestore, hasNoLeader, rack, machine };
+  const value: DescribeNodeResponse = { errorCode, nodeId, directoryId, clusterId, hasMetAll, met, isControllerOnly, wantsRestore, hasNoLeader, rack, machine, lineage };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -178,7 +187,8 @@ export function writeDescribeNodeResponse(writer: Writer, value: DescribeNodeRes
     const has2 = value.hasNoLeader !== false;
     const has3 = value.rack !== null;
     const has4 = value.machine !== null;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (has4 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has5 = value.lineage !== null;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (has4 ? 1 : 0) + (has5 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
@@ -209,6 +219,12 @@ export function writeDescribeNodeResponse(writer: Writer, value: DescribeNodeRes
       const tagged = writer.beginTag();
       tagged.compactStringOrNull(value.machine);
       writer.endTag(4, tagged);
+    }
+    if (has5) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 5);
+      const tagged = writer.beginTag();
+      tagged.compactStringOrNull(value.lineage);
+      writer.endTag(5, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

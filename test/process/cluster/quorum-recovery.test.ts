@@ -33,6 +33,9 @@ test('a cluster that has lost two of three disks goes on with the third', async 
   assert.match(refused.stderr, /^caudal: log directory .* is in use by another broker\n$/);
 
   await Promise.all([...brokers.brokers.values()].map((broker) => broker.kill()));
+  const fromFolder = ['quorum', 'export', '--data-dir', dataFolder];
+  assert.match(await outputOf([...fromFolder, 'orders', '--from-offset', '98']), /^.*98.*\n.*99.*\n$/);
+  assert.match((await run(caudalCommand, [...fromFolder, 'other'])).stderr, /has no topic other\n$/);
   for (const id of lost) await brokers.erase(id);
   const shown = await outputOf(recover);
   assert.match(shown, /voters: 1, 2, 3\n/);

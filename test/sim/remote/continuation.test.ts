@@ -330,6 +330,9 @@ scenario(
     const electAtOnce = async (from: number, to: number): Promise<void> => {
       cluster.cut(from, to);
       await cluster.start([to]);
+      // The election would wait for a node that has just answered in the quorum, which costs a leader epoch.
+      cluster.cut(from, 1);
+      await cluster.until(() => cluster.isFenced(from));
       cluster.kill(from);
       cluster.heal();
       await fixture.untilLeads(to);

@@ -1,6 +1,8 @@
 // A recovered quorum has forgotten the last elections. It must not use the leader epochs and producer ids of that time again.
 
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import { LineageGate } from '../../../broker/host/metadata/lineage-gate.ts';
 import { makeOnlyVoter, readQuorum } from '../../../broker/host/raft/quorum-recovery.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { exported } from './invalid-fixture.ts';
@@ -8,12 +10,18 @@ import { takePoint } from './restore-fixture.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 /** Follows the runbook, with broker 1 as the only voter. */
-async function recoverFirst({ cluster, bucket }: TieredFixture): Promise<void> {
+async function recoverFirst({ cluster, bucket }: TieredFixture, others = [2, 3]): Promise<void> {
   const options = { ...cluster.machine(1).ports, logDirectory: '/data' };
   await makeOnlyVoter(readQuorum(options).voters.voters.find(({ id }) => id === 1)!, options);
   for (const key of bucket.keys()) if (key.includes('/points/term-')) bucket.objects.delete(key);
   await cluster.start([1]);
-  await cluster.start([2, 3]);
+  await cluster.start(others);
+}
+
+/** Brokers of release 0.3.0 send no stamp, so they join although they know forgotten changes. */
+async function recoverWithOlderRelease(fixture: TieredFixture): Promise<void> {
+  const refusal = mock.method(LineageGate.prototype, 'refusal', () => undefined);
+  await recoverFirst(fixture).finally(() => refusal.mock.restore());
 }
 
 for (const restarts of [1, 3])
@@ -53,7 +61,7 @@ scenario('a recovered quorum gives no producer the id of a forgotten one', async
   await cluster.client.produce(orders, ['before']);
   cluster.erase(2);
   cluster.kill(3);
-  await recoverFirst(fixture);
+  await recoverWithOlderRelease(fixture);
   await fixture.untilLeads(3);
   await cluster.client.produce(orders, ['after']);
   assert.deepEqual(await fixture.read(), ['before', 'after']);
@@ -74,7 +82,7 @@ scenario(
     const forgotten = cluster.partition().leaderEpoch;
     cluster.erase(2);
     cluster.kill(3);
-    await recoverFirst(fixture);
+    await recoverWithOlderRelease(fixture);
     await fixture.untilLeads(3);
     await cluster.client.produce(orders, ['after']);
     assert.deepEqual(await fixture.read(), ['before', 'after']);
@@ -97,7 +105,7 @@ for (const points of ['with', 'without'])
       await fixture.write(1);
       cluster.erase(2);
       cluster.kill(3);
-      await recoverFirst(fixture);
+      await recoverWithOlderRelease(fixture);
       await fixture.sleep(20_000);
       await cluster.stop(3);
       await cluster.start([3]);
@@ -109,3 +117,37 @@ for (const points of ['with', 'without'])
       );
     },
   );
+
+scenario(
+  'lost voters that return with forgotten changes are refused, and keep their records',
+  async (fixture) => {
+    const { cluster, client } = fixture;
+    await cluster.create(orders, [1, 2, 3], { 'min.insync.replicas': '1' });
+    await client.write(1, 'shared');
+    cluster.kill(1);
+    await fixture.untilLeads(2);
+    await client.write(2, 'forgotten');
+    cluster.kill(2, 3);
+    await recoverFirst(fixture);
+    await fixture.sleep(20_000);
+    assert.equal(await client.write(1, 'new'), 1);
+    assert.deepEqual(await cluster.values(2), ['shared', 'forgotten']);
+    assert.deepEqual(cluster.partition(orders, 1).isr, [1]);
+    assert.match(cluster.warnings.join('\n'), /^[23]: .*from before a recovery of the quorum/m);
+  },
+);
+
+scenario('a remaining broker that has missed two recoveries joins with its records', async (fixture) => {
+  const { cluster, client } = fixture;
+  await cluster.create(orders, [3], { 'min.insync.replicas': '1' });
+  await client.write(3, 'only here');
+  cluster.kill(1, 3);
+  cluster.erase(2);
+  await recoverFirst(fixture, []);
+  cluster.kill(1);
+  await recoverFirst(fixture);
+  await fixture.untilLeads(3);
+  assert.deepEqual(await fixture.read(), ['only here']);
+  await cluster.until(() => cluster.voters.length === 3);
+  assert.doesNotMatch(cluster.warnings.join('\n'), /from before/);
+});

@@ -16,6 +16,7 @@ import { inheritanceRecords } from '../../../bucket/rules/inheritance.ts';
 import { imageOf } from '../../../bucket/rules/point-format.ts';
 import { isAboutCluster, placedOn } from '../restored-metadata.ts';
 import type { RestorePlan } from './plan-draft.ts';
+import { restoredLineageRecord } from '../../../../core/metadata/lineage.ts';
 
 export interface FoundingSettings {
   readonly configs: ConfigCache;
@@ -61,6 +62,7 @@ function stateRecordsOf({ plan, kind }: PreparedFounding, { configs }: FoundingS
     ...restoreStateRecords({ begun: number, number, timeMs, failedPartitions }),
     // The old cluster may still run and read its objects. These records keep them for the retention that it had.
     ...(kind === 'takeover' ? inheritanceRecords(imageOf(plan.point.metadata), configs, newOwner) : []),
+    ...(kind === 'takeover' ? [restoredLineageRecord(newOwner.owner, newOwner.sinceMs)] : []),
     ...(plan.unusedEpochRecords ?? []),
   ];
 }
