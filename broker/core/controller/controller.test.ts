@@ -7,6 +7,7 @@ import { brokerOne, carryOut, creation, registration, uuid } from '../../../test
 import { offset, type BrokerId, type WallMs } from '../../../common/base/brand.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
+import { producerIdJump } from '../metadata/feature-records/restore-state.ts';
 import { emptyImage, type MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { noLeader } from '../metadata/partition-image.ts';
@@ -156,19 +157,19 @@ test('producer id blocks are consecutive; a stale broker epoch and an unregister
   assert.deepEqual(ask(1, epoch), ['NONE', 2000, 1000]);
 });
 
-test('producer ids rise and stay in their range through five elections a day for 30 years', () => {
+test('after a crash loop of 100,000 starts, the range of producer ids has room for three restores', () => {
   const fixture = new Fixture(1);
   const command = { brokerId: broker(1), brokerEpoch: 0 };
   // A cluster with a mirror may begin here.
   let nextProducerId = 2 ** 32 + 2 ** 33;
-  for (let election = 0; election < 55_000; election++) {
+  for (let election = 0; election < 100_000; election++) {
     const image = { ...fixture.image, nextProducerId };
     const controller = new Controller({ brokerId: broker(1), staticConfigs: new Map() }, image);
     const { response } = controller.decide('allocateProducerIds', command, election as WallMs);
     assert.ok(response.producerIdStart > nextProducerId);
     nextProducerId = response.producerIdStart + response.producerIdLen;
   }
-  assert.ok(nextProducerId < 2 ** 34 - 1, String(nextProducerId));
+  assert.ok(nextProducerId + 3 * producerIdJump < 2 ** 34 - 1, String(nextProducerId));
 });
 
 test('a leader change raises the leader epoch and the partition epoch; other changes raise only the partition epoch', () => {

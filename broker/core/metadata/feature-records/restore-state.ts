@@ -112,8 +112,12 @@ export const producerIdJump = 100_000_000;
 export const copyProducerIdJump = 1_000_000;
 
 /** About a million ids at first. It is a share of the free ids below 2^34, where the lanes begin. */
-export const producerIdSkipAfter = (nextId: number): number =>
-  Math.max(1_000, Math.floor((2 ** 34 - nextId) / 2 ** 14));
+export function producerIdSkipAfter(nextId: number): number {
+  const free = Math.max(0, 2 ** 34 - nextId);
+  // The share shrinks in the last quarter, so that a long crash loop leaves room for restores.
+  const share = Math.min(1, free / 2 ** 32) / 2 ** 14;
+  return Math.max(1_000, Math.floor(free * share));
+}
 
 /** The number of restores that this cluster, or any other one from its points, has had before and with its own restore. */
 export function generationOf(image: Pick<MetadataImage, 'configs'>): number {
