@@ -185,7 +185,8 @@ test('the open overview names a killed broker, and then the lost quorum, with th
     'orders: partitions 0, 1',
   ]);
   await assertAccessible(page, 'overview-offline');
-  await affected.getByRole('link', { name: 'solo' }).click();
+  await see(page, '2 partitions have only one copy');
+  await affected.first().getByRole('link', { name: 'solo' }).click();
   await see(page, '1 without leader');
   await page.goto(`${ofCluster.url}groups/reader`);
   await see(page, 'The partition solo-1 has no leader, so nobody can read it.');

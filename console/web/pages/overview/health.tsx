@@ -16,7 +16,7 @@ function partitionsText({ partitions, partitionCount }: AffectedTopic): string {
 }
 
 const Affected = ({
-  finding: { topics = [], topicCount = 0 },
+  finding: { code, topics = [], topicCount = 0 },
 }: {
   finding: HealthFinding;
 }): JSX.Element | null =>
@@ -29,7 +29,7 @@ const Affected = ({
       ))}
       {topicCount > topics.length && (
         <li>
-          <Link to="/topics?show=unhealthy&sort=health">
+          <Link to={code === 'single-copy' ? '/topics' : '/topics?show=unhealthy&sort=health'}>
             {plural(topicCount - topics.length, 'more topic')}
           </Link>
         </li>
