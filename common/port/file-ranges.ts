@@ -34,6 +34,8 @@ export interface BatchCheck {
   readonly limitOffset: number;
   readonly maxBytes: number;
   readonly segment: { readonly size: number; readonly baseOffset: number; readonly nextOffset: number };
+  /** Like an empty batch, a marker with this producer id gives the result `none`. */
+  readonly resetProducerId?: number;
   /** The batches were verified before, so only their headers are read. The check fails if a page is not cached. */
   readonly isTrusted?: boolean;
   /** Only if trusted: the batches before this position are within the limits, and have a record at each offset. */

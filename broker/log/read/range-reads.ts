@@ -10,6 +10,7 @@ import { assert } from '../../../common/base/assert.ts';
 import { DiskError, type DiskFile } from '../../../common/port/disk.ts';
 import type { BatchCheck, IntactBatches, FileRange } from '../../../common/port/file-ranges.ts';
 import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
+import { resetProducerId } from '../../core/partition/producer-id-ranges.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { hasEnded } from '../segment/index-file.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -102,7 +103,7 @@ export class RangeReads {
     if (endMax - from < port.bytesMin) return undefined;
     // The header after the last batch confirms the offsets of that batch.
     const to = Math.min(size, endMax + batchHeaderBytes);
-    const check = { from, to, offset, limitOffset, maxBytes, segment: { size, baseOffset, nextOffset } };
+    const check = { from, to, offset, limitOffset, maxBytes, resetProducerId, segment: { size, baseOffset, nextOffset } };
     return { log, segment, truncations, check };
   }
 

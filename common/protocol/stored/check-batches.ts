@@ -10,6 +10,7 @@ import {
   batchHeaderBytes,
   batchLastOffset,
   batchMagic,
+  batchProducerId,
   batchRecordsCount,
   crcStart,
   currentMagic,
@@ -62,6 +63,10 @@ export function* checkBatches(check: BatchCheck, crc32c: Crc32c): CheckSteps {
       }
       const end = position + length;
       if (lastOffset >= check.limitOffset || end - found.position > check.maxBytes || end > to) break;
+      const count = batchRecordsCount(bytes, at);
+      // A consumer may need other bytes for an empty batch, or for the rest of a compacted one.
+      const isResumed = position === found.position && found.baseOffset < check.offset;
+      if (count === 0 || (isResumed && count <= lastOffset - found.baseOffset)) return 'none';
       if (!isTrusted && at + length > bytes.length) {
         // The next batches probably have the same size, so few bytes are read twice.
         const wanted = Math.max(1, Math.floor(readBytes / length)) * length + batchHeaderBytes;
@@ -71,7 +76,8 @@ export function* checkBatches(check: BatchCheck, crc32c: Crc32c): CheckSteps {
         continue;
       }
       if (!isTrusted && crc32c(bytes, at + crcStart, at + length) !== batchCrc(bytes, at)) return 'failed';
-      if (!isControlBatch(bytes, at)) found.records += batchRecordsCount(bytes, at);
+      if (!isControlBatch(bytes, at)) found.records += count;
+      else if (batchProducerId(bytes, at) === check.resetProducerId) return 'none';
       found.length = end - found.position;
     }
     found.nextOffset = lastOffset + 1;

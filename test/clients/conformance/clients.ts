@@ -106,6 +106,23 @@ export const sarama: ClientKind = {
     new DriverClient('sarama', await goDriver('sarama'), argumentsOf(bootstrap, security)),
 };
 
+/** A client that only reads the logs of `lived-in`. */
+export type ReaderKind = Pick<ClientKind, 'name' | 'tools' | 'start'>;
+
+/** By default, sarama uses the versions of Kafka 2.1. */
+export const defaultSarama: ReaderKind = {
+  name: 'sarama-2.1',
+  tools: ['go'],
+  start: async (bootstrap) =>
+    new DriverClient('sarama-2.1', await goDriver('sarama'), [...argumentsOf(bootstrap), 'default-version']),
+};
+
+export const kafkaGo: ReaderKind = {
+  name: 'kafka-go',
+  tools: ['go'],
+  start: async (bootstrap) => new DriverClient('kafka-go', await goDriver('kafka-go'), [bootstrap]),
+};
+
 export const kafkajs: ClientKind = {
   name: 'kafkajs',
   tools: [],

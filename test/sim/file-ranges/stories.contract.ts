@@ -6,6 +6,7 @@ import {
   type FetchDependencies,
   type FetchTarget,
 } from '../../../broker/host/replication/read/delayed-fetch.ts';
+import { resetProducerId } from '../../../broker/core/partition/producer-id-ranges.ts';
 import { storageLimits } from '../../../broker/limits.ts';
 import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
 import { nextOffsetOf, offsetAfter, recordCountOf } from '../../../broker/log/read/log-reader.ts';
@@ -17,6 +18,7 @@ import { WriterPool } from '../../../broker/server/connection/writer-pool.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import type { Stream } from '../../../common/port/network.ts';
+import { attribute } from '../../../common/protocol/record-batch.ts';
 import type { Writer } from '../../../common/protocol/writer.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
 import { readRange } from '../world/sim-file-ranges.ts';
@@ -247,13 +249,25 @@ export const stories: Readonly<Record<string, (world: SimWorld) => Promise<void>
     const partition = { stored: { log }, highWatermark: 11, fetches: { withheldFrom: Infinity } };
     const position = { fetchOffset: 0, maxBytes: 1 << 20, currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
     const fetching = new DelayedFetch(
-      [{ partition, ...position } as FetchTarget],
+      [{ partition, waitOffset: 0, ...position } as FetchTarget],
       { minBytes: 1, maxBytes: 1 << 20, maxWaitMs: 0, reader: 'uncommitted', takesFileRanges: true },
       { readPath } as FetchDependencies,
     ).run();
     log.dropSegments(1);
     const [result] = await fetching;
     assert.deepEqual([result!.fault, result!.logStartOffset, result!.read.bytes], [undefined, 10, 0]);
+  },
+  async 'batches that a consumer may get in another form are copied'(world) {
+    const marker = { attributes: attribute.control, producerId: resetProducerId };
+    for (const [fields, offset] of [
+      [{ recordsCount: 0 }, 0],
+      [marker, 0],
+      [{ lastOffsetDelta: 5 }, 11],
+    ] as const) {
+      const fixture = await RangeFixture.filled(world);
+      fixture.append(batchOfBytes(10_000, fields));
+      assert.equal(await fixture.pathOf({ offset }), 'copy');
+    }
   },
   async 'a lowered base offset is found at the start of a read'(world) {
     for (const cleanupPolicy of [['delete'], ['compact']] as const) {

@@ -10,7 +10,7 @@ const moduleFolder = join(here, '../../clients/conformance/drivers/go');
 
 /** The path of one driver's binary, from conformance/drivers/go. All drivers of the module are built together. */
 export async function goDriver(
-  name: 'franz-go' | 'sarama' | 'franz-endurance' | 'lag-monitors',
+  name: 'franz-go' | 'sarama' | 'kafka-go' | 'franz-endurance' | 'lag-monitors',
 ): Promise<string> {
   return join(await buildGo('go-drivers', moduleFolder), name);
 }

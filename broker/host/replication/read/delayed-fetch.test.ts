@@ -3,18 +3,22 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
 import { SimClock } from '../../../../test/sim/world/sim-clock.ts';
 import { SimTimers } from '../../../../test/sim/world/sim-timers.ts';
 import { lead } from '../../../../test/sim/log/led-replica.ts';
 import { LogFixture, timedBatch } from '../../../../test/sim/log/log-fixture.ts';
 import { batchOf, record } from '../../../../test/support/wire/batch.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
+import { emptyBatches } from '../../../log/batch/empty-batches.ts';
+import { offsetAfter, recordCountOf } from '../../../log/read/log-reader.ts';
 import { StoredPartition } from '../../../log/stored-partition.ts';
 import { truncateLog } from '../../../log/truncation.ts';
 import { silentLogger } from '../../../../common/port/logger.ts';
-import { attribute } from '../../../../common/protocol/record-batch.ts';
+import { attribute, batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
 import { RequestDeadlines } from '../request-deadlines.ts';
+import { ConsumerReads } from './consumer-reads.ts';
 import {
   DelayedFetch,
   type FetchOptions,
@@ -49,6 +53,20 @@ class Bench {
     this.partition.onProgress();
   }
 
+  /** Each batch covers two offsets. */
+  appendEmpty(count: number, { rolls = false } = {}): void {
+    for (let left = count; left > 0; left--) {
+      this.fixture.append(emptyBatches({ from: 0, end: 2, leaderEpoch: 0, timestamp: -1 }, crc32c)[0]!);
+      if (rolls) this.fixture.log.roll();
+    }
+    this.partition.onProgress();
+  }
+
+  consumer(mayBeKafkaGo: boolean): Partial<FetchOptions> {
+    const readPath = new ReadPath({ pool: this.fixture.pool, crc32c, coldReadsMax: 2 });
+    return { consumerReads: new ConsumerReads(readPath, { mayBeKafkaGo }) };
+  }
+
   fetch(options: Partial<FetchOptions>, target: Partial<FetchTarget> = {}): Running {
     const all = {
       minBytes: 1,
@@ -60,6 +78,7 @@ class Bench {
     const asked = {
       partition: this.partition,
       fetchOffset: 0,
+      waitOffset: 0,
       maxBytes: 1 << 20,
       currentLeaderEpoch: -1,
       lastFetchedEpoch: -1,
@@ -246,4 +265,65 @@ test('returns no records of another leader that replace the asked ones during th
   assert.deepEqual([running.bytes, running.results?.[0]?.fault], [0, 'not-leader']);
   log.tail.clear();
   assert.equal(pool.usedBytes, before);
+});
+
+test('a consumer gets no empty batch beside records, and a follower gets all', () => {
+  const bench = new Bench();
+  for (let round = 0; round < 2; round++) {
+    bench.appendEmpty(2);
+    bench.append();
+  }
+  bench.appendEmpty(2);
+  const { read } = bench.fetch(bench.consumer(false)).results![0]!;
+  assert.deepEqual([read.bytes, recordCountOf(read.parts), offsetAfter(read)], [2 * size, 2, 10]);
+  assert.equal(bench.fetch({ reader: 'follower' }).bytes, bench.fixture.log.size);
+});
+
+test('one empty batch takes a consumer to the end of the log at once', () => {
+  const bench = new Bench();
+  bench.appendEmpty(5);
+  const consumer = bench.consumer(false);
+  for (const maxBytes of [1, 1, 1 << 20]) {
+    const { read } = bench.fetch(consumer, { maxBytes }).results![0]!;
+    assert.deepEqual([read.bytes, offsetAfter(read)], [batchHeaderBytes, 10]);
+  }
+});
+
+test('a consumer that keeps its position crosses 80 empty segments in three fetches', async () => {
+  const bench = new Bench();
+  bench.appendEmpty(80, { rolls: true });
+  bench.append();
+  bench.fixture.log.tail.clear();
+  const consumer = bench.consumer(true);
+  for (const expected of [0, 0, 1]) {
+    const running = bench.fetch({ ...consumer, reader: 'committed' });
+    await running.done;
+    assert.equal(recordCountOf(running.results![0]!.read.parts), expected);
+  }
+});
+
+test('kafka-go waits at an empty end, and then gets a compressed empty batch or the next record', async () => {
+  const bench = new Bench();
+  bench.appendEmpty(2);
+  const expiring = bench.fetch(bench.consumer(true));
+  const woken = bench.fetch(bench.consumer(true));
+  assert.equal(bench.partition.fetches.size, 2);
+  expiring.fetch.onDeadline();
+  bench.append();
+  await Promise.all([expiring.done, woken.done]);
+  const { read } = expiring.results![0]!;
+  assert.deepEqual([offsetAfter(read), gunzipSync(read.parts[0]!.subarray(batchHeaderBytes)).length], [4, 0]);
+  assert.equal(woken.bytes, size);
+});
+
+test('a consumer gets the records that have replaced empty batches after a truncation', async () => {
+  const bench = new Bench();
+  const consumer = bench.consumer(false);
+  bench.appendEmpty(3);
+  await bench.fetch(consumer).done;
+  await truncateLog(bench.fixture.log, 2 as never, () => undefined);
+  for (let count = 0; count < 4; count++) bench.append();
+  const running = bench.fetch(consumer, { maxBytes: 1 });
+  await running.done;
+  assert.equal(offsetAfter(running.results![0]!.read), 3);
 });

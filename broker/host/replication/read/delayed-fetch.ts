@@ -14,6 +14,7 @@ import type { Clock } from '../../../../common/port/clock.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import type { RequestDeadlines, Waiter } from '../request-deadlines.ts';
+import type { ConsumerReads, ConsumerTarget } from './consumer-reads.ts';
 import type { FetchWaiter, PendingFetches } from './pending-fetches.ts';
 import { reportReadFailure } from './read-failure.ts';
 import type { DownloadState, ReadPath } from './read-path.ts';
@@ -42,9 +43,8 @@ export interface ReadablePartition {
 /** A reader that sends this as its high watermark gets no response only for a new one. It is the highest int64. */
 export const unknownHighWatermark: number = 2 ** 63;
 
-export interface FetchTarget<Partition extends ReadablePartition = ReadablePartition> {
+export interface FetchTarget<Partition extends ReadablePartition = ReadablePartition> extends ConsumerTarget {
   readonly partition: Partition;
-  readonly fetchOffset: number;
   readonly maxBytes: number;
   /** -1 when the client does not know the epoch. */
   readonly currentLeaderEpoch: number;
@@ -90,6 +90,8 @@ export interface FetchOptions {
   readonly reader: FetchReader;
   /** The reader also gets the records that an order barrier withholds. */
   readonly passesBarrier?: boolean;
+  /** Without it, the reader also gets the empty batches of the log. */
+  readonly consumerReads?: ConsumerReads | undefined;
   /** The results may have ranges of files in place of bytes. */
   readonly takesFileRanges?: boolean;
   /** A fetch that has no records waits at least so long for a download from the bucket. */
@@ -188,8 +190,10 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   #decide(results: FetchResult[]): FetchResult[] | Promise<FetchResult[]> {
     let bytes = 0;
     let urgent = this.#targets.length === 0 && this.#idle === undefined;
-    for (const result of results) {
-      bytes += result.read.bytes;
+    for (let index = 0; index < results.length; index++) {
+      const result = results[index]!;
+      const { waitOffset, fetchOffset } = this.#targets[index]!;
+      if (waitOffset === fetchOffset) bytes += result.read.bytes;
       urgent ||= result.fault !== undefined || result.divergingEpoch !== undefined;
     }
     if (bytes === 0) this.#allowDownload();
@@ -219,8 +223,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     return false;
   }
 
-  #downloadState({ partition, fetchOffset }: FetchTarget): DownloadState {
-    return this.#dependencies.readPath.downloadState(partition.stored.log, fetchOffset);
+  #downloadState({ partition, waitOffset }: FetchTarget): DownloadState {
+    return this.#dependencies.readPath.downloadState(partition.stored.log, waitOffset);
   }
 
   /**
@@ -232,6 +236,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     for (const [index, { read }] of results.entries()) {
       const target = this.#targets[index]!;
       const limit = this.#limit(target);
+      if (target.waitOffset > target.fetchOffset && target.waitOffset >= limit) continue;
       const hasEnded = read.bytes > 0 && offsetAfter(read) >= limit;
       bytes += hasEnded || target.fetchOffset >= limit ? read.bytes : Math.max(read.bytes, target.maxBytes);
     }
@@ -244,7 +249,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     if (reader === 'follower' || minBytes !== 1) return 0;
     let holdMs = Infinity;
     for (const target of this.#targets) {
-      if (target.fetchOffset >= this.#limit(target)) continue;
+      if (target.waitOffset >= this.#limit(target)) continue;
       const level = levelOf(target);
       if (bytes >= Math.min(atLevel(level, fetchHold.bytes), target.maxBytes, maxBytes)) return 0;
       holdMs = Math.min(holdMs, atLevel(level, fetchHold.ms));
@@ -341,7 +346,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
       const { partition, fetchOffset } = target;
       const { log } = partition.stored;
       if (partition.hasEnded || log.closed || fetchOffset < log.logStartOffset) return Infinity;
-      if (fetchOffset >= this.#limit(target)) continue;
+      if (target.waitOffset >= this.#limit(target)) continue;
       // The download that this fetch has waited for has ended.
       if (this.#downloadState(target) === 'idle') return Infinity;
       bytes += Math.max(1, partition.fetches.committedBytes - target.committedBytes);
@@ -403,6 +408,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   #readOne(target: FetchTarget, left: number, minOneBatch: boolean): FetchResult | Promise<FetchResult> {
     const { partition, fetchOffset } = target;
     const { log } = partition.stored;
+    target.waitOffset = fetchOffset;
     if (partition.hasEnded || log.closed) return failed('not-leader');
     const problem =
       this.#options.reader === 'follower'
@@ -428,7 +434,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     const { partition } = target;
     const { log } = partition.stored;
     try {
-      const read = this.#dependencies.readPath.poll(log, range);
+      const read =
+        this.#options.consumerReads?.poll(target, range) ?? this.#dependencies.readPath.poll(log, range);
       // The other partitions do not wait for the download. Until it has ended, this one has no records.
       if (read === 'downloading') return unreadResult(partition);
       if (!(read instanceof Promise)) return this.#result(target, read);

@@ -13,7 +13,7 @@
 //   current broker epoch (version 15). Otherwise all partitions have an error: a forged replica id must not change the state of a
 //   partition.
 // - Records below the local start come from the bucket. A follower with a bucket gets OFFSET_MOVED_TO_TIERED_STORAGE instead.
-// - A reader that copies or compares logs passes order barriers (`common/protocol/mirror/copy-fetch.ts`).
+// - A reader that copies or compares logs passes order barriers, and gets empty batches (`common/protocol/mirror/copy-fetch.ts`).
 // - A consumer needs the right Read on each topic, at each request of a session. A follower needs ClusterAction.
 
 import { assert } from '../../../../common/base/assert.ts';
@@ -26,6 +26,7 @@ import {
   releaseAll,
   unreadResult,
 } from '../../../host/replication/read/delayed-fetch.ts';
+import { ConsumerReads } from '../../../host/replication/read/consumer-reads.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic, NotServed, ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import type { ReplicationThrottle } from '../../../host/replication/replication-throttle.ts';
@@ -79,6 +80,8 @@ const topicIdVersion = 13;
 const currentLeaderVersion = 16;
 /** From this version on, consumers may read from followers. */
 const nearestReplicaVersion = 11;
+/** The reader of segmentio/kafka-go uses this version. */
+const kafkaGoVersion = 10;
 const failedOutcome = (code: ErrorCode): Outcome => ({
   code,
   result: {
@@ -95,6 +98,7 @@ const failedOutcome = (code: ErrorCode): Outcome => ({
 interface Outcome {
   readonly code: ErrorCode;
   readonly result: FetchResult;
+  readonly recordCount?: number | undefined;
   /** The consumer should fetch from this in-sync replica in its rack. */
   readonly nearest?: BrokerId;
   /** For the follower of a tiered or compacted topic, and for a reader that passes order barriers. */
@@ -106,14 +110,18 @@ type Outcomes = Map<WatchedPartition, Outcome | undefined>;
 
 export class FetchHandler {
   readonly #dependencies: FetchHandlerDependencies;
+  readonly #reads: ConsumerReads;
+  readonly #kafkaGoReads: ConsumerReads;
 
   constructor(dependencies: FetchHandlerDependencies) {
     this.#dependencies = dependencies;
+    this.#reads = new ConsumerReads(dependencies.readPath, { mayBeKafkaGo: false });
+    this.#kafkaGoReads = new ConsumerReads(dependencies.readPath, { mayBeKafkaGo: true });
   }
 
   handle(request: FetchRequest, context: RequestContext): Answer<FetchResponse> {
     const usesTopicIds = context.apiVersion >= topicIdVersion;
-    const { sessions, clock, replicas } = this.#dependencies;
+    const { sessions, clock, replicas, readsBatchOfEach = false } = this.#dependencies;
     const follower = followerOf(request);
     const isCopy = follower === undefined && isCopyFetch(request);
     const isBroker = follower !== undefined && replicas.brokers.has(follower.id);
@@ -134,6 +142,7 @@ export class FetchHandler {
         : this.#forFollower(plan, usesTopicIds, follower, outcomes);
     const heldMs =
       follower === undefined ? Infinity : holdThrottled(follower, targets, replicas.leaderThrottle);
+    const reads = context.apiVersion === kafkaGoVersion ? this.#kafkaGoReads : this.#reads;
     const fetch = new DelayedFetch(
       targets,
       {
@@ -144,8 +153,8 @@ export class FetchHandler {
           follower === undefined && outcomes.size <= targets.length ? this.#dependencies.remoteWaitMs() : 0,
         reader: follower !== undefined ? 'follower' : committedOnly(request) ? 'committed' : 'uncommitted',
         passesBarrier: isCopy,
-        takesFileRanges:
-          context.connection.sendsFiles === true && this.#dependencies.readsBatchOfEach !== true,
+        consumerReads: follower !== undefined || isCopy || readsBatchOfEach ? undefined : reads,
+        takesFileRanges: context.connection.sendsFiles === true && !readsBatchOfEach,
       },
       this.#dependencies,
       session?.hasIdle === true ? session : undefined,
@@ -162,6 +171,7 @@ export class FetchHandler {
         outcomes.set(watched, {
           code: result.fault === undefined ? errorCode.NONE : codeOf[result.fault],
           result,
+          recordCount: result.read.bytes === 0 ? 0 : (result.read.inFile?.records ?? target.recordCount),
           tags: follower !== undefined || isCopy ? this.#tagsOf(target, result, isCopy) : undefined,
         });
       });
@@ -297,7 +307,7 @@ export class FetchHandler {
       if (outcome.code !== errorCode.NONE) observer.onFetchFailed(known?.name, outcome.code);
       else if (known !== undefined) {
         observer.onFetched(known.name, read.bytes, isFromFollower(how.request), sendPathOf(read));
-        how.context.client?.onRead(known.id, read.bytes, read.inFile?.records ?? recordCountOf(read.parts));
+        how.context.client?.onRead(known.id, read.bytes, outcome.recordCount ?? recordCountOf(read.parts));
       }
     };
     const complete = (): FetchResponse => {

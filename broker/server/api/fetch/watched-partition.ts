@@ -46,6 +46,8 @@ export class WatchedPartition {
       watched: this,
       partition,
       fetchOffset: position.fetchOffset,
+      waitOffset: position.fetchOffset,
+      recordCount: undefined,
       maxBytes: position.partitionMaxBytes,
       currentLeaderEpoch: position.currentLeaderEpoch,
       lastFetchedEpoch: position.lastFetchedEpoch,

@@ -136,7 +136,15 @@ export class BrokerRequests {
       const replicas = described?.topic?.partitions[partition]?.replicas ?? [];
       const positions = new Map([[partition, offset]]);
       const fetches = replicas.map(async (leaderId) => {
-        const target = { leaderId, route, positions, maxWaitMs: 0, readCommitted: false };
+        // A reader that passes order barriers also gets empty batches.
+        const target = {
+          leaderId,
+          route,
+          positions,
+          maxWaitMs: 0,
+          readCommitted: false,
+          passesBarrier: true,
+        };
         const [answer] = await sendFetch(this.#cluster, target);
         const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
         // A replica that is copying does not have this offset yet.

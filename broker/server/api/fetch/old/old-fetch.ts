@@ -29,7 +29,7 @@ import { nextOffsetOf } from '../../../../log/read/log-reader.ts';
 import type { Conversions } from '../../../conversions.ts';
 import type { ConnectionInfo, RequestContext } from '../../../request-context.ts';
 import { FetchHandler, type FetchHandlerDependencies } from '../fetch.ts';
-import { EmptyRanges } from './empty-ranges.ts';
+import { EmptyRanges } from '../../../../host/replication/read/empty-ranges.ts';
 import { ResponseBudget, softLimitVersion } from './response-budget.ts';
 import { recordBuffers } from '../../../../../common/protocol/writer.ts';
 

@@ -26,7 +26,9 @@ type client struct {
 
 func configuration() *sarama.Config {
 	config := sarama.NewConfig()
-	config.Version = sarama.MaxVersion
+	if os.Args[len(os.Args)-1] != "default-version" {
+		config.Version = sarama.MaxVersion
+	}
 	config.ClientID = "sarama-driver"
 	config.Admin.Timeout = limit
 	config.Metadata.AllowAutoTopicCreation = false
