@@ -9,6 +9,7 @@ import { scanBatches, type ScannedBatch } from '../segment/batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import { decompressedPayload, storedBytesMax } from '../batch/decompressed-payload.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import { proofOfScan } from '../segment/offset-proof.ts';
 import type { Segment } from '../segment/segment.ts';
 import { ReadAhead } from '../read/read-ahead.ts';
 import { CleaningAborted, type Pacer } from './pacer.ts';
@@ -49,6 +50,7 @@ export async function* batchesIn(
       crc32c,
       minOffset: segment.baseOffset,
       boundaries: [segment.nextOffset],
+      provenEnd: proofOfScan(segment),
       bufferBytes: readBytes,
     });
     for (;;) {

@@ -340,9 +340,13 @@ export class LogCleaner {
       const sizes = inputs.map(({ size }) => size);
       await copy.add(inputs[0]!, isAlone);
       // The copy has no file yet.
-      if (!copy.changed && !isAlone && !isWorthMerging(sizes, log.config)) return 1;
+      if (!copy.changed && !isAlone && !isWorthMerging(sizes, log.config)) {
+        await copy.writeProof();
+        return 1;
+      }
       for (const input of inputs.slice(1)) await copy.add(input, input === inputs.at(-1));
       await copy.finish(nextBaseOffset);
+      await copy.writeProof();
       if (!copy.changed && isAlone) return 1;
       output.inheritAge(inputs);
     } catch (error) {

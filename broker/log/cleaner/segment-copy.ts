@@ -33,6 +33,7 @@ import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import type { ProducerEntry } from '../../core/partition/producer-state.ts';
 import { indexedTimestamp } from '../segment/batch-headers.ts';
 import type { ScannedBatch } from '../segment/batch-scan.ts';
+import { OffsetProofBuilder } from '../segment/offset-proof.ts';
 import type { AppendedBatch, Segment } from '../segment/segment.ts';
 import { deletionTime, emptied, recordStays, RecordsWriter, type RetentionRules } from './batch-retention.ts';
 import { batchesIn, type CleaningPass, eachRecord, opening, recordsOf } from './cleaning-pass.ts';
@@ -66,6 +67,8 @@ export class SegmentCopy {
   #leaderEpoch = -1;
   /** The first `bytes` of the first input stay as they are, and are not copied yet. */
   #deferred: { readonly segment: Segment; bytes: number } | undefined;
+  /** Of the deferred batches, or else of the output. */
+  #proof = new OffsetProofBuilder();
   /** True when the copy differs from the input. */
   changed = false;
 
@@ -89,6 +92,7 @@ export class SegmentCopy {
       if (this.changed && this.#deferred !== undefined) await this.#copyDeferred();
       if (this.#deferred !== undefined) {
         this.#deferred.bytes += batch.length;
+        this.#proof.add(batch.bytes, batch.start);
         this.#nextOffset = batchLastOffset(batch.bytes, batch.start) + 1;
       } else if (copy !== undefined) await this.#put(copy);
     }
@@ -98,6 +102,7 @@ export class SegmentCopy {
     const deferred = this.#deferred;
     this.#deferred = undefined;
     if (deferred === undefined || deferred.bytes === 0) return;
+    this.#proof = new OffsetProofBuilder();
     for await (const batch of batchesIn(deferred.segment, this.#pass)) {
       if (batch.position >= deferred.bytes) return;
       await this.#put(this.#asItIs(batch));
@@ -113,6 +118,16 @@ export class SegmentCopy {
       this.#gather(this.#withCrc(gapBatch(this.#nextOffset, nextOffset, this.#leaderEpoch)));
     }
     this.#write();
+  }
+
+  /** Stores the checksums of the base offsets beside the output, or beside the input that stays as it is. */
+  async writeProof(): Promise<void> {
+    const { pacer } = this.#pass;
+    await this.#proof.write(this.#deferred?.segment ?? this.#output, async () => {
+      await pacer.rest();
+      pacer.check();
+    });
+    pacer.check();
   }
 
   /** Returns the batch for the copy, or undefined when it is removed. */
@@ -269,6 +284,7 @@ export class SegmentCopy {
     const isEmpty = batchRecordsCount(bytes, 0) === 0;
     const maxTimestamp = indexedTimestamp(bytes, 0);
     this.#buffers.push(bytes);
+    this.#proof.add(bytes, 0);
     // Without its marker, a consumer would also skip the next transactions of the producer.
     const aborted = isEmpty ? undefined : transactions.abortedAt(batchProducerId(bytes, 0), lastOffset);
     this.#batches.push({ length: batchBytes(bytes, 0), lastOffset, maxTimestamp, aborted });

@@ -22,8 +22,9 @@ import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { areIntact, type ScanOptions } from '../segment/batch-scan.ts';
 import type { IndexEntry } from '../segment/index-file.ts';
+import { hasOffsetProof, provenEnd } from '../segment/offset-proof.ts';
 import type { Segment } from '../segment/segment.ts';
-import type { FilePlace, ReadRange, ReadResult } from './read-result.ts';
+import { type FilePlace, type ReadRange, type ReadResult, releaseRead } from './read-result.ts';
 
 export const nothingRead: ReadResult = { parts: [], bytes: 0, chunks: [] };
 
@@ -270,6 +271,38 @@ async function readSegment(
   }
 }
 
+/** Like `readSegment`, and compares the base offsets with their proof. */
+async function readProven(
+  segment: Segment,
+  log: PartitionLog,
+  range: ReadRange,
+  dependencies: ColdReadDependencies,
+): Promise<ReadResult | undefined> {
+  const { truncations } = segment;
+  const read = await readSegment(segment, log, range, dependencies);
+  if (read === nothingRead || segment.removed || log.closed) return read;
+  const bytes = read?.parts[0] ?? new Uint8Array(0);
+  const to = read?.end?.position ?? segment.size;
+  const position = to - bytes.length;
+  let kept: ReadResult | undefined;
+  try {
+    // A batch with a lowered offset was skipped, and looks like a gap.
+    const followsGap = read === undefined || batchBaseOffset(bytes, 0) > range.offset;
+    const from = followsGap ? ((await segment.indexes.entryAt(range.offset - 1))?.value ?? 0) : position;
+    if (log.closed) return undefined;
+    const end = await provenEnd(segment, from, to, { bytes, position });
+    if (segment.truncations !== truncations) return await readProven(segment, log, range, dependencies);
+    if (segment.removed) return undefined;
+    if (end < to && end <= position)
+      throw new CorruptLogError(segment.logPath, end, 'a base offset is wrong');
+    const parts = [bytes.subarray(0, end - position)];
+    kept = read && { ...read, parts, bytes: end - position, end: { segment, position: end, truncations } };
+    return kept;
+  } finally {
+    if (read !== undefined && kept === undefined) releaseRead(read);
+  }
+}
+
 /**
  * Reads `size` bytes from `place` on, and returns the whole batches before the first damaged one. The caller owns the chunk. Undefined
  * if there is no such batch. Rejects with DiskError.
@@ -288,7 +321,10 @@ export async function readWholeBatches(
     if (have >= longReadBytesMin && budget?.isSpent() === true) await budget.nextSlice();
     const sound = soundEnd(chunk.bytes, have, segment, segment.size - position);
     const intact = verified(chunk.bytes, selectBatches(chunk.bytes, 0, sound, everything), crc32c);
-    const end = confirmedEnd(chunk.bytes.subarray(0, have), intact.end, offset, segment.size - position);
+    const bytes = chunk.bytes.subarray(0, have);
+    let end = confirmedEnd(bytes, intact.end, offset, segment.size - position);
+    if (!log.closed && hasOffsetProof(segment))
+      end = (await provenEnd(segment, position, position + end, { bytes, position })) - position;
     if (end === 0) return undefined;
     keep = true;
     return { chunk, end, nextOffset: nextOffsetOf([chunk.bytes.subarray(0, end)]) };
@@ -321,7 +357,8 @@ export async function readCold(
     // The first segment would return later records.
     if (log.isRemote(range.offset)) return nothingRead;
     const segment = log.segments[log.segmentIndexFor(from)]!;
-    const result = segment.size > 0 ? await readSegment(segment, log, range, dependencies) : undefined;
+    const read = segment.size > 0 && hasOffsetProof(segment) ? readProven : readSegment;
+    const result = segment.size > 0 ? await read(segment, log, range, dependencies) : undefined;
     if (result !== undefined) return result;
     if (log.closed) return nothingRead;
     if (segment.removed) {

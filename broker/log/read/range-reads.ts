@@ -13,6 +13,7 @@ import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import { resetProducerId } from '../../core/partition/producer-id-ranges.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { hasEnded } from '../segment/index-file.ts';
+import { hasOffsetProof, provenEnd } from '../segment/offset-proof.ts';
 import type { Segment } from '../segment/segment.ts';
 import { readBytesMax } from './log-reader.ts';
 import { verifiedCopy } from './range-copy.ts';
@@ -103,7 +104,15 @@ export class RangeReads {
     if (endMax - from < port.bytesMin) return undefined;
     // The header after the last batch confirms the offsets of that batch.
     const to = Math.min(size, endMax + batchHeaderBytes);
-    const check = { from, to, offset, limitOffset, maxBytes, resetProducerId, segment: { size, baseOffset, nextOffset } };
+    const check = {
+      from,
+      to,
+      offset,
+      limitOffset,
+      maxBytes,
+      resetProducerId,
+      segment: { size, baseOffset, nextOffset },
+    };
     return { log, segment, truncations, check };
   }
 
@@ -151,6 +160,10 @@ export class RangeReads {
       const found = await port.check(lease.file, trusted ?? plan.check);
       if (found === 'failed') ranges.endTrust();
       if (typeof found === 'string' || !isCurrent(plan)) return undefined;
+      if (trusted === undefined && hasOffsetProof(plan.segment)) {
+        const end = found.position + found.length;
+        if ((await provenEnd(plan.segment, found.position, end)) < end || !isCurrent(plan)) return undefined;
+      }
       const cached = port.cachedPages(lease.file, found.position, found.length);
       if (trusted !== undefined)
         return cached === 'all' && ranges.isTrusted(verified)

@@ -26,7 +26,7 @@ export const abortedChecksums = (segments: readonly Segment[]): NonNullable<Reco
 
 /**
  * Removes the lists of aborted transactions whose segment never reached the disk: a later segment could have the same name. Also
- * removes the time proofs of segments that an earlier release has deleted. Returns true if there were any.
+ * removes the proofs of segments that an earlier release has deleted. Returns true if there were any.
  */
 export function removeOrphans(
   { disk, directory }: SegmentContext,
@@ -35,7 +35,10 @@ export function removeOrphans(
 ): boolean {
   const present = new Set(bases);
   const orphans = names.filter((name) => {
-    const base = segmentBaseOffset(name, '.txnindex') ?? segmentBaseOffset(name, '.timeproof');
+    const base =
+      segmentBaseOffset(name, '.txnindex') ??
+      segmentBaseOffset(name, '.timeproof') ??
+      segmentBaseOffset(name, '.offsetproof');
     return base !== undefined && !present.has(base);
   });
   for (const name of orphans) disk.remove(`${directory}/${name}`);

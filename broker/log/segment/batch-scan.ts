@@ -44,6 +44,8 @@ export interface ScanOptions {
   readonly boundaries?: readonly number[];
   /** A batch that ends at this position and offset is right, whatever follows it. The next header may be torn. */
   readonly confirmed?: { readonly position: number; readonly offset: number } | undefined;
+  /** Gets the bytes of each read. Returns the position of the first batch with a wrong base offset, or their end. */
+  readonly provenEnd?: ((bytes: Uint8Array, position: number) => Promise<number>) | undefined;
   readonly bufferBytes?: number;
   /** Memory to read into, instead of a new buffer. A batch that does not fit gets a larger buffer. */
   readonly buffer?: Uint8Array;
@@ -94,6 +96,7 @@ export async function* scanBatches(options: ScanOptions): AsyncGenerator<Scanned
     const want = Math.min(buffer.length, to - position);
     const have = await file.read(buffer.subarray(0, want), position);
     const hasMore = position + have < to && have === want;
+    const proven = options.provenEnd ? await options.provenEnd(buffer.subarray(0, have), position) : to;
     let at = 0;
     while (at < have) {
       const left = have - at;
@@ -108,7 +111,8 @@ export async function* scanBatches(options: ScanOptions): AsyncGenerator<Scanned
       if (length > left || (needed > left && hasMore)) break;
       if (crc32c !== undefined && crc32c(buffer, at + crcStart, at + length) !== batchCrc(buffer, at))
         return { kind: 'invalid', position: position + at, reason: 'the checksum does not match' };
-      if (followsGap && isRaised(buffer.subarray(at, have), position + at, minOffset, options))
+      const isMoved = position + at >= proven;
+      if (isMoved || (followsGap && isRaised(buffer.subarray(at, have), position + at, minOffset, options)))
         return { kind: 'invalid', position: position + at, reason: 'a base offset is wrong' };
       minOffset = batchLastOffset(buffer, at) + 1;
       yield { bytes: buffer, start: at, length, position: position + at };

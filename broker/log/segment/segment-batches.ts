@@ -4,6 +4,7 @@ import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { areIntact, scanBatches, type ScannedBatch } from './batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import { proofOfScan } from './offset-proof.ts';
 import type { Segment } from './segment.ts';
 
 /**
@@ -27,6 +28,7 @@ export async function* batchesFrom(
       crc32c,
       minOffset: segment.baseOffset,
       boundaries: [segment.nextOffset],
+      provenEnd: proofOfScan(segment),
       bufferBytes: 65_536,
     });
     let step = await scan.next();

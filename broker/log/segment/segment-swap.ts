@@ -60,7 +60,7 @@ async function giveUp(log: PartitionLog, output: Segment): Promise<undefined> {
 }
 
 /** Names of files that an interrupted swap or deletion leaves behind. */
-const leftOver = /^\d{20}\.(log|index|timeindex|txnindex|timeproof)\.(cleaned|swap|deleted)$/;
+const leftOver = /^\d{20}\.(log|index|timeindex|txnindex|timeproof|offsetproof)\.(cleaned|swap|deleted)$/;
 
 export const isLeftOver = (name: string): boolean => leftOver.test(name);
 
@@ -134,13 +134,13 @@ async function finishSwap(
   { baseOffset, end }: { readonly baseOffset: number; readonly end: number },
 ): Promise<void> {
   const isReplaced = (name: string): boolean =>
-    ['.log', '.index', '.timeindex', '.txnindex'].some((suffix) => {
+    ['.log', '.index', '.timeindex', '.txnindex', '.offsetproof'].some((suffix) => {
       const base = segmentBaseOffset(name, suffix);
       return base !== undefined && base >= baseOffset && base < end;
     });
   renameAll(disk, directory, names.filter(isReplaced), (name) => `${name}.deleted`);
   await disk.syncDirectory(directory);
-  const swapped = ['.index', '.timeindex', '.txnindex', '.log'].map(
+  const swapped = ['.index', '.timeindex', '.txnindex', '.offsetproof', '.log'].map(
     (suffix) => `${segmentName(baseOffset)}${suffix}.swap`,
   );
   renameAll(disk, directory, swapped, (name) => name.slice(0, -'.swap'.length));

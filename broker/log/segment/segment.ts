@@ -25,7 +25,7 @@ export function segmentBaseOffset(fileName: string, suffix: string): number | un
  */
 export type SegmentStage = '.cleaned' | '.swap' | '';
 
-const segmentSuffixes = ['.log', '.index', '.timeindex', '.txnindex', '.timeproof'] as const;
+const segmentSuffixes = ['.log', '.index', '.timeindex', '.txnindex', '.timeproof', '.offsetproof'] as const;
 
 export interface AppendedBatch extends IndexedBatch {
   /** The transaction that this marker aborts. */
@@ -55,6 +55,8 @@ export class Segment {
   readonly indexes: SegmentIndexes;
   /** See `IndexedSegment`. */
   indexVersion = 0;
+  /** See `offset-proof.ts`. Undefined until a reader has looked for that file. */
+  hasOffsetProof: boolean | undefined;
   /** The segment accepts no more appends. */
   sealed = false;
   #stage: SegmentStage = '';
