@@ -45,12 +45,12 @@ async function overSegments(site: Site, topic: string): Promise<WrittenLog> {
   return log;
 }
 
-/** No record follows the empty batches, because the last records were tombstones. */
+/** No record follows the empty batches, because compaction removes records without a key. */
 async function withEmptyEnd(site: Site): Promise<WrittenLog> {
   const log = await WrittenLog.create(site, 'empty-end');
-  await log.write(['a', 'b', 'c']);
-  await log.write(['c'], { isTombstone: true });
-  await log.compact({ ...table, 'delete.retention.ms': '0' });
+  await log.write(['a', 'b']);
+  await site.client.append(log.topic, [record('no key'), record('no key')]);
+  await log.compact(table);
   return log;
 }
 

@@ -36,7 +36,7 @@ export async function startSite(settings: Settings = {}): Promise<Site> {
 export interface WrittenEntry {
   readonly offset: number;
   readonly key: string;
-  readonly value: string | null;
+  readonly value: string;
   readonly kind: 'record' | 'aborted' | 'marker';
 }
 
@@ -44,7 +44,6 @@ interface BatchShape {
   /** Spaces fill each value to this size. */
   readonly bytes?: number;
   readonly codec?: CompressionCodec;
-  readonly isTombstone?: boolean;
   readonly fields?: BatchFields;
 }
 
@@ -71,9 +70,9 @@ export class WrittenLog {
 
   /** Writes one batch. */
   async write(keys: readonly string[], shape: BatchShape = {}): Promise<void> {
-    const { bytes = 0, codec = compressionCodec.none, isTombstone = false, fields } = shape;
-    const value = isTombstone ? null : `value ${this.entries.length}`;
-    const records = keys.map((key) => record(value?.padEnd(bytes) ?? null, { key: Buffer.from(key) }));
+    const { bytes = 0, codec = compressionCodec.none, fields } = shape;
+    const value = `value ${this.entries.length}`;
+    const records = keys.map((key) => record(value.padEnd(bytes), { key: Buffer.from(key) }));
     const batch =
       codec === compressionCodec.none
         ? batchOf(records, fields)
@@ -86,11 +85,11 @@ export class WrittenLog {
     assert.equal(await this.#site.client.alterTopic(this.topic, configs), 0);
   }
 
-  /** Compacts the whole log, and removes its tombstones. Later records stay in the active segment. */
+  /** Compacts the whole log. Later records stay in the active segment. */
   async compact(configs: Settings): Promise<void> {
     const newest = new Map(this.entries.map((entry) => [entry.key, entry]));
     const stays = (entry: WrittenEntry): boolean =>
-      entry.kind === 'record' && entry.value !== null && newest.get(entry.key) === entry;
+      entry.kind === 'record' && newest.get(entry.key) === entry;
     this.entries = this.entries.filter((entry) => entry.kind === 'marker' || stays(entry));
     await this.alter({ ...configs, 'max.compaction.lag.ms': '1' });
     await this.untilStored();
