@@ -166,6 +166,19 @@ test('records that were truncated are never returned, even if others have their 
     );
 });
 
+test('the first block of a segment is not returned after a truncation of that segment', async () => {
+  const bench = new Bench();
+  const { log } = bench.fixture;
+  bench.append(1);
+  log.roll();
+  bench.append(3);
+  await bench.readOn(0);
+  log.truncateAt(1, bench.batches[0]!.length, 6 as Offset);
+  bench.batches.length = 2;
+  bench.append(2, 2);
+  assert.ok((await bench.readOn(0)).equals(Buffer.concat(bench.batches)));
+});
+
 test('damaged bytes are reported and never returned', async () => {
   const bench = new Bench();
   bench.append(60);

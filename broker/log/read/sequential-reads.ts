@@ -37,7 +37,8 @@ interface Content {
 
 interface Block {
   readonly baseOffset: number;
-  readonly place: FilePlace;
+  /** The block is valid while this segment is unchanged. Before the load, it may be the end of the segment before. */
+  place: FilePlace;
   loading: Promise<void> | undefined;
   content: Content | undefined;
   /** Since the last check for idle blocks. */
@@ -157,6 +158,7 @@ export class SequentialReads {
     if (block.loading !== undefined) return block.loading;
     const place = placeToRead(log, block);
     if (place === undefined) return undefined;
+    block.place = place;
     const { blockBytesMin, blockBytesMax } = this.#options.limits;
     const wanted = Math.min(Math.max(wantedBytes, blockBytesMin), blockBytesMax);
     const size = Math.min(wanted, place.segment.size - place.position);
