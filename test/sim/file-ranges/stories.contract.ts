@@ -46,7 +46,7 @@ async function comparedWithCopies(world: SimWorld): Promise<void> {
     );
     // Compaction leaves batches with fewer records than offsets.
     fixture.append(batchOf(records, prng.chance(0.01) ? { lastOffsetDelta: 9 } : {}));
-    if (prng.chance(0.03)) fixture.log.active.ranges.endTrust();
+    if (prng.chance(0.03) || step === 50) fixture.log.active.ranges.endTrust();
     const offset = prng.below(fixture.log.logEndOffset);
     const fileRangeBelow = prng.between(offset, fixture.log.logEndOffset);
     const maxBytes = prng.between(1, 100_000);
@@ -64,7 +64,7 @@ async function comparedWithCopies(world: SimWorld): Promise<void> {
     );
     releaseRead(read);
   }
-  assert.equal(paths.size, 3);
+  assert.deepEqual([...paths].sort(), ['copy', 'sendfile', 'sendfile_trusted']);
 }
 
 /** Returns the bytes that a client gets of a range, if other batches replace its end at this moment. */
