@@ -71,6 +71,7 @@ export async function segmentsIn(
       base === empty ? new Segment(context, base, 0, next) : Segment.stored(context, base, next);
     segments.push(segment);
     segment.sealed = index < bases.length - 1;
+    segment.hasOffsetProof = present.has(`${segmentName(base)}.offsetproof`);
     if (trustIndexes(segment, options) || clean) continue;
     if (!['.index', '.timeindex'].some((suffix) => present.has(`${segmentName(base)}${suffix}`))) continue;
     segment.indexes.removeFiles();

@@ -56,9 +56,7 @@ class PageSums {
   }
 }
 
-/** Throws DiskError. */
-export const hasOffsetProof = (segment: Segment): boolean =>
-  !segment.removed && (segment.hasOffsetProof ??= segment.context.disk.exists(segment.path(suffix)));
+export const hasOffsetProof = (segment: Segment): boolean => !segment.removed && segment.hasOffsetProof;
 
 /** Entries that cannot be read are zeros: the records must not depend on this file. */
 async function readEntries(segment: Segment, page: number, count: number): Promise<DataView> {

@@ -55,8 +55,8 @@ export class Segment {
   readonly indexes: SegmentIndexes;
   /** See `IndexedSegment`. */
   indexVersion = 0;
-  /** See `offset-proof.ts`. Undefined until a reader has looked for that file. */
-  hasOffsetProof: boolean | undefined;
+  /** See `offset-proof.ts`. */
+  hasOffsetProof = false;
   /** The segment accepts no more appends. */
   sealed = false;
   #stage: SegmentStage = '';
