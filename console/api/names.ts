@@ -30,6 +30,8 @@ export function nameOf(segment: string, { mayBeEscaped }: { readonly mayBeEscape
 /** The brokers see the console under this client id. */
 export const consoleClientId = 'caudal-console';
 
-/** Kafka's protocol does not mark the topic of a schema registry as internal, but it is no topic of an application. */
+export const schemasTopicName = '_schemas';
+
+/** The pages count the topic of a schema registry as internal. Kafka's protocol and the API do not. */
 export const isUserTopic = (topic: { readonly name: string; readonly isInternal: boolean }): boolean =>
-  !topic.isInternal && topic.name !== '_schemas';
+  !topic.isInternal && topic.name !== schemasTopicName;

@@ -108,6 +108,7 @@ export interface ClusterOverview {
   readonly topicCount: number;
   readonly partitionCount: number;
   readonly internalPartitionCount: number;
+  readonly schemasPartitionCount: number;
   readonly groupCount: number;
   readonly rate?: number | undefined;
   readonly byteRate?: number | undefined;
@@ -126,6 +127,7 @@ export const overviewSchema: Schema<ClusterOverview> = schema(
     brokerCount: Type.Integer({ description: 'With those that do not answer.' }),
     topicCount: Type.Integer({ description: 'Without internal topics.' }),
     partitionCount: Type.Integer({ description: 'Without those of internal topics.' }),
+    schemasPartitionCount: Type.Integer({ description: 'The part of partitionCount that is in _schemas.' }),
     internalPartitionCount: Type.Integer({ description: 'The partitions of internal topics.' }),
     groupCount: Type.Integer(),
     rate: Type.Optional(Type.Number({ description: 'Offsets that are written per second.' })),

@@ -1,6 +1,6 @@
 /** The route of the overview. Its size does not grow with the number of topics or groups. */
 import { byUrgency } from '../../api/group-urgency.ts';
-import { isUserTopic } from '../../api/names.ts';
+import { schemasTopicName } from '../../api/names.ts';
 import { overviewSchema } from '../../api/overview.ts';
 import { summaryOf } from '../groups/detail.ts';
 import type { Routes } from '../http/routes.ts';
@@ -27,8 +27,8 @@ export function overviewRoutes(routes: Routes): void {
         controllerFacts(identity, snapshot),
         knownMirrors(identity, snapshot),
       ]);
-      const topics = [...snapshot.topics.values()].filter(isUserTopic);
-      const internal = [...snapshot.topics.values()].filter((topic) => !isUserTopic(topic));
+      const topics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
+      const internal = [...snapshot.topics.values()].filter(({ isInternal }) => isInternal);
       const groups = [...snapshot.groups.values()].sort(
         (left, right) => byUrgency(left, right) || (right.lag ?? 0) - (left.lag ?? 0),
       );
@@ -40,6 +40,7 @@ export function overviewRoutes(routes: Routes): void {
         topicCount: topics.length,
         partitionCount: sumOf(topics, ({ partitions }) => partitions.length) ?? 0,
         internalPartitionCount: sumOf(internal, ({ partitions }) => partitions.length) ?? 0,
+        schemasPartitionCount: snapshot.topics.get(schemasTopicName)?.partitions.length ?? 0,
         groupCount: snapshot.groups.size,
         rate: snapshot.rate,
         byteRate: snapshot.byteRate,

@@ -1,4 +1,5 @@
 /** Finds, counts and names the partitions that have no leader, lack a replica, or have only one. */
+import { isUserTopic } from '../../api/names.ts';
 import type { AffectedTopic, HealthFinding } from '../../api/overview.ts';
 import type { ClusterSnapshot } from '../sampler/snapshot.ts';
 import type { ControllerFacts } from './controller-facts.ts';
@@ -59,7 +60,9 @@ export function partitionsText(
   singularVerb: string,
   pluralVerb: string,
 ): string {
-  const internalCount = places.filter(({ isInternal }) => isInternal).length;
+  const internalCount = places.filter(
+    ({ topic: name, isInternal }) => !isUserTopic({ name, isInternal }),
+  ).length;
   const counted = (count: number, noun: string): string[] =>
     count === 0 ? [] : [`${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`];
   const subjects = [

@@ -132,9 +132,9 @@ export class Sampler {
     this.#running ??= this.#sample().finally(() => {
       const groups = [...(this.#latest?.groups.values() ?? [])];
       const committedCount = sumOf(groups, ({ positions }) => positions.length) ?? 0;
-      // A rate needs two rounds, so the second one follows soon.
-      const pauseMs =
-        this.#timer === undefined ? freshMs : idlePauseMs(this.#partitionCount(), committedCount);
+      // A rate needs two rounds, so the second one follows soon if a caller waits for it.
+      const needsRate = this.#timer === undefined && !this.#isUnwatched;
+      const pauseMs = needsRate ? freshMs : idlePauseMs(this.#partitionCount(), committedCount);
       this.#running = undefined;
       this.#endedMs = performance.now();
       clearTimeout(this.#timer);

@@ -5,6 +5,7 @@ import type { Page } from 'playwright-core';
 
 import { describeClients } from '../../../client/admin/clients.ts';
 import type { GroupDetail } from '../../../console/api/groups.ts';
+import type { ClusterOverview } from '../../../console/api/overview.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { startConsole } from '../../support/console/console.ts';
 import { append, commit, hourMs, topicWith } from '../../support/console/topic-data.ts';
@@ -51,6 +52,13 @@ test('the list of topics leaves out _schemas, and marks compacted topics', async
   assert.equal(await page.getByRole('link', { name: '_schemas' }).count(), 0);
   await page.getByRole('row', { name: /^prices Compacted/ }).waitFor();
   assert.equal(await page.getByText('Compacted').count(), 1);
+});
+
+test('the API counts _schemas as earlier releases did, and the overview as the list does', async (context) => {
+  const { topicCount, partitionCount } = await running.json<ClusterOverview>('/overview');
+  assert.deepEqual([topicCount, partitionCount], [3, 4]);
+  const page = await open(context, '');
+  await page.getByText(/^3 partitions, and \d+ internal$/).waitFor();
 });
 
 test('at 390 px, the lag in time, and the key and time of records are on the screen', async (context) => {

@@ -21,6 +21,9 @@ const brokers = await CaudalCluster.start(3, {
   'log.retention.hours': '168',
 });
 const client = ownClient(brokers.broker(2).bootstrap, { retryTimeoutMs: patienceMs });
+// A console that sees these records arrive takes that time for their age, and not their timestamps.
+const oldMs = Date.now() - hourMs;
+await topicWith(client, 'counted', [[oldMs - hourMs, oldMs, oldMs + 1], [oldMs]]);
 const running = await startConsole(brokers.broker(3), { args: ['--timeout', `${longWaitMs}ms`] });
 after(async () => {
   client.close();
@@ -35,8 +38,6 @@ async function refusal(path: string, call?: ApiCall): Promise<string> {
 }
 
 test('a topic has its offsets, size, rate and lag; one with the same name starts anew', async () => {
-  const oldMs = Date.now() - hourMs;
-  await topicWith(client, 'counted', [[oldMs - hourMs, oldMs, oldMs + 1], [oldMs]]);
   await commit(client, 'late', 'counted', [1, 1]);
   const topic = await sampled(
     () => topicOf('counted'),

@@ -32,6 +32,10 @@ const groupColumns: readonly Column<GroupSummary>[] = [
   ...lagColumns,
 ];
 
+/** Like the list of topics, this page counts `_schemas` as internal. */
+const userTopicCount = (counts: Pick<ClusterOverview, 'topicCount' | 'schemasPartitionCount'>): number =>
+  counts.topicCount - (counts.schemasPartitionCount > 0 ? 1 : 0);
+
 const Figures = ({ overview: { brokerCount, gaps, ...all } }: OverviewProps): JSX.Element => (
   <Stats>
     <Stat
@@ -46,8 +50,8 @@ const Figures = ({ overview: { brokerCount, gaps, ...all } }: OverviewProps): JS
     />
     <Stat
       label="Topics"
-      value={formatCount(all.topicCount)}
-      hint={partitionTotals(all.partitionCount, all.internalPartitionCount)}
+      value={formatCount(userTopicCount(all))}
+      hint={partitionTotals(all.partitionCount - all.schemasPartitionCount, all.internalPartitionCount + all.schemasPartitionCount)}
     />
     <Stat label="Groups" value={formatCount(all.groupCount)} />
   </Stats>
@@ -102,12 +106,12 @@ export default function Overview(): JSX.Element {
             <ExpiryNotice groups={[...overview.laggingGroups, ...overview.queues]} />
             <KeptNotice />
             <Figures overview={overview} />
-            {overview.topicCount === 0 && <FirstSteps />}
+            {userTopicCount(overview) === 0 && <FirstSteps />}
             <LaggingCard overview={overview} />
             <QueuesCard groups={overview.queues} />
             <DisksCard disks={overview.disks} />
             <MovesCard moves={overview.moves} />
-            {overview.topicCount > 0 && (
+            {userTopicCount(overview) > 0 && (
               <div class="columns">
                 <HistoryCard
                   title="Records written"
