@@ -1,5 +1,5 @@
 /**
- * The whole product under random faults, while an administrator changes and repairs it. docs/internals/testing.md describes the model.
+ * The whole product under random faults, while an administrator changes and repairs it. docs/internals/simulations.md describes the model.
  * TEST_SCALE multiplies the number of seeds. CAUDAL_SEED sets the first one.
  */
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** Tests that the simulation of a folder (`run` in `hunt.ts`) finds its planted bugs (`mutants.ts`). See docs/internals/testing.md. */
+/** Tests that the simulation of a folder (`run` in `hunt.ts`) finds its planted bugs (`mutants.ts`). See docs/internals/simulations.md. */
 import { after, test } from 'node:test';
 import { Hunter } from './hunter.ts';
 import type { HuntedBug } from './planted-bug.ts';

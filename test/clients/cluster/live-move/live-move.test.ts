@@ -1,4 +1,4 @@
-// The steps of "Move a live cluster" in docs/migrate/migration.md: three nodes of Caudal replace three nodes of Apache Kafka, with TLS, SCRAM and
+// The steps of docs/migrate/live-move.md: three nodes of Caudal replace three nodes of Apache Kafka, with TLS, SCRAM and
 // ACLs. A producer and a group run all the time. No acknowledged record is lost, and users, ACLs, offsets and transactions survive.
 //
 // Each test is a step, and needs the steps before it.
