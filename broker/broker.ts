@@ -62,6 +62,7 @@ import { producePart, producePath } from './parts/produce.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 import { undeletePart } from './parts/undelete.ts';
 import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
+import { removeShortened } from './host/membership/shortened-note.ts';
 
 /** A controller serves these routes before its node has parts. Until then, `mirror` returns undefined. */
 const featureCommands = (mirror: () => MirrorPart | undefined): FeatureCommandRoutes => ({
@@ -226,6 +227,10 @@ export class Broker {
 
   async #start(): Promise<void> {
     const { loaded, ports } = this.#context;
+    const { strays, replayedBatches, isFirstStart, wasClean, shortened, store } = this.storage;
+    // A single broker leads without a registration, but no record may follow a loss in the old leader epoch.
+    if (shortened !== undefined && this.quorum === undefined)
+      await this.#membership.begin(loaded.listeners, wasClean, shortened);
     for (const part of this.#parts) part.start?.();
     this.replicas.subscribeToLateLeaders(({ name }, partition) => {
       for (const part of this.#parts) part.onLateLeader?.(name, partition);
@@ -234,8 +239,8 @@ export class Broker {
     this.cluster.metadata.release();
     this.listeners = await this.endpoint.listen(loaded.listeners);
     for (const part of this.#parts) part.onListening?.();
-    const { strays, replayedBatches, isFirstStart, wasClean } = this.storage;
-    await this.#membership.begin(this.listeners, wasClean);
+    await this.#membership.begin(this.listeners, wasClean, shortened);
+    if (shortened !== undefined) await removeShortened(ports.disk, store.context.directory);
     this.#hasStarted = true;
     const partitions = this.metadata.image().topics.partitionCount;
     const recovery = { isFirstStart, wasClean, replayedBatches, strays: strays.length };

@@ -10,6 +10,7 @@ import { CommanderError } from 'commander';
 
 import type { BrokerArguments } from '../broker/main.ts';
 import type { KafkaImportArguments } from '../broker/offline/kafka-import.ts';
+import type { RepairArguments } from '../broker/offline/repair.ts';
 import type { QuorumRecoveryArguments } from '../broker/offline/quorum-recovery.ts';
 import type { OperatorArguments } from '../operator/main.ts';
 import { separateToolArguments } from './commands/kafka-tool.ts';
@@ -45,12 +46,18 @@ async function runQuorumRecovery(given: QuorumRecoveryArguments): Promise<void> 
   await recovery.runQuorumRecovery(given);
 }
 
+async function runRepair(given: RepairArguments): Promise<void> {
+  const repair = await import('../broker/offline/repair.ts');
+  await repair.runRepair(given);
+}
+
 async function main(argv: readonly string[]): Promise<number> {
   try {
     const runs = {
       broker: runBroker,
       operator: runOperator,
       tasks,
+      repair: runRepair,
       kafkaImport: runImport,
       quorumRecovery: runQuorumRecovery,
     };

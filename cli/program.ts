@@ -26,6 +26,7 @@ import { operatorCommand, type RunOperator } from './commands/operator.ts';
 import type { RunTasks } from './commands/operator-tasks.ts';
 import { produceCommand } from './commands/produce.ts';
 import { profileCommand } from './commands/profile.ts';
+import { repairCommand, type RunRepair } from './commands/repair/repair.ts';
 import { quorumCommand, type RunQuorumRecovery } from './commands/quorum.ts';
 import { quotaCommand } from './commands/access/quota.ts';
 import { restoreCommand } from './commands/restore.ts';
@@ -43,6 +44,7 @@ export interface Runs {
   readonly broker: RunBroker;
   readonly operator: RunOperator;
   readonly tasks: RunTasks;
+  readonly repair: RunRepair;
   readonly kafkaImport: RunKafkaImport;
   readonly quorumRecovery: RunQuorumRecovery;
 }
@@ -73,6 +75,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   logout: logoutCommand,
   token: tokenCommand,
   quorum: (runs) => quorumCommand(runs.quorumRecovery),
+  repair: (runs) => repairCommand(runs.repair),
   operator: (runs) => operatorCommand(runs.operator, runs.tasks),
   'import-kafka-logs': (runs) => importKafkaLogsCommand(runs.kafkaImport),
   convert: convertCommand,

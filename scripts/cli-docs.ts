@@ -10,6 +10,7 @@ function body(): string {
     broker: nothing,
     operator: nothing,
     tasks: { installDefinitions: nothing, release: nothing },
+    repair: nothing,
     kafkaImport: nothing,
     quorumRecovery: nothing,
   });

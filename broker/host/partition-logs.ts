@@ -26,7 +26,7 @@ import { isMirrored } from '../core/metadata/feature-records/topic-mirror.ts';
 import { hiddenName } from '../../common/protocol/hidden-name.ts';
 import { undeleteVersion } from '../core/metadata/features.ts';
 
-export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep'> {
+export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep' | 'onLostFile'> {
   /** An offline command has no timers, and never pauses. */
   readonly ports: Pick<
     BrokerPorts,
@@ -60,7 +60,7 @@ const walLimits: Omit<WalLimits, 'fileBytes'> = {
  * Returns the name of the topic if the log of this partition must be opened. That includes a removed partition whose records may have to be
  * kept, because the write-ahead log can have some of them. `ReplicaManager` then drops it.
  */
-function nameToOpen(image: MetadataImage, topicId: TopicId, partition: number): string | undefined {
+export function nameToOpen(image: MetadataImage, topicId: TopicId, partition: number): string | undefined {
   const topic = storedTopic(image.topics, topicId);
   if (topic === undefined) {
     const name = replacedTopicsIn(image).get(topicId);
@@ -144,6 +144,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
       removed,
       onCreated: (created) => (store = created),
       onStep: options.onStep,
+      onLostFile: options.onLostFile,
       known: knownPartitions(image, configs),
       mayHaveRenames: image.features.has(undeleteVersion) || replacedTopicsIn(image).size > 0,
       isRetired: (topicId, partition) =>

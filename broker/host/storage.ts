@@ -10,6 +10,9 @@ import type { BrokerPorts } from '../ports.ts';
 import { openPartitionLogs, type PartitionLogs, type PartitionLogsOptions } from './partition-logs.ts';
 import { withSpace } from './start-space.ts';
 import type { ClusterLink } from './cluster-link.ts';
+import { allLogs, type ShortenedLogs } from '../core/controller/brokers/shortened-logs.ts';
+import { finishRepair } from '../log/recovery/staged-repair.ts';
+import { readShortened, writeShortened } from './membership/shortened-note.ts';
 
 export interface StorageOptions {
   readonly ports: BrokerPorts;
@@ -36,6 +39,8 @@ export interface Storage extends PartitionLogs {
   readonly identity: LogDirIdentity;
   readonly directoryId: Uuid;
   readonly place: FolderPlace;
+  /** The registration must name these logs. */
+  readonly shortened: ShortenedLogs | undefined;
   /** The file system ignores upper and lower case in names, as that of macOS does by default. */
   readonly ignoresCase: boolean;
   /** Makes everything durable and writes the marker of a clean shutdown. Rejects with DiskError. */
@@ -72,6 +77,17 @@ async function openWithProgress(
   }
 }
 
+/** Must be durable before the start writes the file again. Rejects with DiskError. */
+export async function noteLostFile(
+  { ports, directory }: Pick<StorageOptions, 'ports' | 'directory'>,
+  file: string,
+): Promise<void> {
+  // A repair leaves an empty write-ahead log, and has named its own losses.
+  if (file === 'wal' && readShortened(ports.disk, directory) !== undefined) return;
+  ports.logger.error('a file of the data folder is lost, so all logs may lack records', { directory, file });
+  await writeShortened(ports.disk, directory, [allLogs]);
+}
+
 /**
  * Opens the storage. On a full disk, each step is repeated alone: a node cannot join its quorum twice.
  * Rejects with LogDirError, MetadataLogError, WalDamagedError, DamagedLogError and DiskError.
@@ -95,6 +111,8 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
     });
     const { metadata, removedTopics } = cluster;
     await withSpace(options, async () => options.restoreLogs?.(identity, metadata.image()));
+    await withSpace(options, () => finishRepair({ ...ports, directory }));
+    const hasServed = metadata.image().brokers.get(identity.nodeId)?.logDirs.includes(identity.directoryId);
     const opened = await withSpace(options, () =>
       openWithProgress({
         ports,
@@ -103,6 +121,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
         configs,
         removed: removedTopics,
         onStep: options.onRecoveryStep,
+        onLostFile: hasServed === true ? (file) => noteLostFile(options, file) : undefined,
         onWalFailure: options.onDiskFailure,
       }),
     );
@@ -111,6 +130,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
       identity,
       directoryId: identity.directoryId,
       place: lock.place,
+      shortened: readShortened(ports.disk, directory),
       ignoresCase,
       close: async (brokerEpoch) => {
         try {

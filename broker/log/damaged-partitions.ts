@@ -21,7 +21,13 @@ export interface Damage {
 }
 
 /** No segment has this base offset, so a start scans the whole log. */
-const unknownPosition = { segment: -1, position: 0, firstTimestamp: -1, epochs: [], snapshot: -1 };
+export const unknownPosition = {
+  segment: -1,
+  position: 0,
+  firstTimestamp: -1,
+  epochs: [],
+  snapshot: -1,
+} as const;
 
 export class DamagedPartitions extends Map<string, string> {
   readonly #store: LogStore;

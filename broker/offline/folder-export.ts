@@ -25,6 +25,8 @@ import { closeLogStore } from '../log/recovery/store-open.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { portsFor } from '../process/adaptors.ts';
 import { explainStartError } from '../process/start-error.ts';
+import { noteLostFile } from '../host/storage.ts';
+import { finishRepair } from '../log/recovery/staged-repair.ts';
 
 export interface FolderBatch {
   readonly partition: number;
@@ -121,7 +123,16 @@ export async function exportFolder(ports: BrokerPorts, order: FolderExport): Pro
     if (topic === undefined) return [`${directory} has no topic ${order.topic}`];
     const staticConfigs = new Map([['log.flush.mode', order.flushMode]]);
     const configs = new ConfigCache({ brokerId: nodeId, staticConfigs });
-    const logs = await openPartitionLogs({ ports, directory, image, configs, removed: new Set() });
+    await finishRepair({ ...ports, directory });
+    const onLostFile = (file: string): Promise<void> => noteLostFile({ ports, directory }, file);
+    const logs = await openPartitionLogs({
+      ports,
+      directory,
+      image,
+      configs,
+      removed: new Set(),
+      onLostFile,
+    });
     try {
       return await exportLogs(logs, order.partitions ?? [...topic.partitions.keys()], order);
     } finally {

@@ -23,6 +23,8 @@ import { type KernelLocks, openKernelLocks } from './kernel-locks.ts';
 
 export interface LockOptions {
   readonly kernel?: KernelLocks;
+  /** The text of `.lock` was copied from another folder. It is ignored if the kernel grants its locks. */
+  readonly isCopy?: boolean;
   /** Called if the folder was locked, but `.lock` has no lock of the kernel. `folder` tells if the folder has one. */
   readonly onFallback?: (reason: string, folder: 'locked' | 'unlocked') => void;
 }
@@ -49,7 +51,8 @@ export function lockDirectory(directory: string, options: LockOptions = {}): Dir
   let lock: DirectoryLock | undefined;
   try {
     const folder = kernel.lockFolder(descriptors[0]!);
-    if (folder === 'taken' || !createLockFile(path, mine, kernel)) return undefined;
+    const ignoresText = options.isCopy === true && folder === 'locked';
+    if (folder === 'taken' || !createLockFile(path, mine, kernel, ignoresText)) return undefined;
     descriptors.push(fs.openSync(path, 'r+'));
     const result = kernel.lockFile(descriptors[1]!, 'exclusive');
     // Until now, a process on another machine could take the new file for that of a dead holder.
@@ -65,7 +68,7 @@ export function lockDirectory(directory: string, options: LockOptions = {}): Dir
 }
 
 /** Returns false if the file exists and its holder is alive. */
-function createLockFile(path: string, mine: string, kernel: KernelLocks): boolean {
+function createLockFile(path: string, mine: string, kernel: KernelLocks, ignoresText: boolean): boolean {
   // Processes in different containers often have the same id.
   const temporary = `${path}.${Math.random().toString(36).slice(2)}`;
   try {
@@ -80,7 +83,7 @@ function createLockFile(path: string, mine: string, kernel: KernelLocks): boolea
         const holder = fs.readFileSync(descriptor, 'latin1');
         // Without start times, a restarted container finds its own text. The kernel has shown that this process is not the holder.
         const isEarlierRun = result === 'locked' && holder === mine;
-        if (!isEarlierRun && isAlive(holder)) return false;
+        if (!isEarlierRun && !ignoresText && isAlive(holder)) return false;
         removeDeadLock(path, holder, `${temporary}.dead`);
       } finally {
         fs.closeSync(descriptor);

@@ -16,6 +16,7 @@ import type { Part } from './part.ts';
 import type { Tiering } from '../host/replication/tiering.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { RemoteLog } from '../log/read/read-result.ts';
+import { reportOwnRecovery } from '../host/replication/recovery-reports.ts';
 
 /** Serves the old records that have left the disk. */
 export interface RemoteTier extends Tiering {
@@ -52,6 +53,7 @@ export function partitionsPart<Tier extends RemoteTier>(
     damaged: storage.damaged,
     isReplaced: (topicId) => replacedTopicsIn(metadata.image()).has(topicId),
     tiering,
+    reportRecovery: (leader) => void reportOwnRecovery(cluster, brokerId, leader),
     ...(replication && { peers: replication }),
   });
   const tiered = createTier(replicas);

@@ -59,6 +59,8 @@ export interface WantedChange {
   readonly uncleanStop?: BrokerId;
   /** True: that broker acknowledges records in its page cache, whatever the topic demands. */
   readonly ignoresFlushMode?: boolean;
+  /** True: the next leader must recover, as after an unclean election. */
+  readonly mustRecover?: boolean;
   /** Broker that has returned without the log directory of this replica. */
   readonly lostReplica?: BrokerId;
   /** The log directory where a broker keeps its replica. */
@@ -96,6 +98,7 @@ export function partitionChange(
       directories: directoriesOf(before, assigned.replicas, wanted, facts),
       eligibleLeaderReplicas: assigned.replicas.filter((id) => complete.includes(id) && !isr.includes(id)),
       leaderRecoveryState: wanted.hasRecovered === true ? 0 : before.leaderRecoveryState,
+      ...(wanted.mustRecover === true && { leaderRecoveryState: 1 }),
     },
     wanted,
     facts,

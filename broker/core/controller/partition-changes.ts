@@ -92,11 +92,11 @@ export class PartitionChanges {
   /** Adapts all partitions that have a replica on this broker. */
   adaptReplicasOf(
     broker: BrokerId,
-    wantedOf: (partition: PartitionImage) => WantedChange = () => ({}),
+    wantedOf: (partition: PartitionImage, topic: TopicImage, index: number) => WantedChange = () => ({}),
   ): void {
     for (const topic of storedTopics(this.#image.topics)) {
       for (const [index, partition] of topic.partitions.entries()) {
-        if (partition.replicas.includes(broker)) this.change(topic, index, wantedOf(partition));
+        if (partition.replicas.includes(broker)) this.change(topic, index, wantedOf(partition, topic, index));
       }
     }
   }

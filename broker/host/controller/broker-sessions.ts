@@ -29,6 +29,7 @@ import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import { obeysFlushMode } from './flush-mode-tag.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import { ProcessWatch } from './process-watch.ts';
+import { shortenedIn } from './shortened-logs-tag.ts';
 
 /** A node that was the active controller at this time. */
 export interface HeardController {
@@ -126,15 +127,17 @@ export class BrokerSessions implements BrokerRegistry, Timed {
     const { controller, metadata } = this.#options;
     const id = brokerId(request.brokerId);
     const before = metadata.image().brokers.get(id);
-    const { previousBrokerEpoch, listeners: endpoints } = request;
+    const shortened = shortenedIn(request);
+    const { previousBrokerEpoch } = shortened ?? request;
     const result = await controller.propose('registerBroker', {
       ...request,
       brokerId: id,
-      endpoints,
+      endpoints: request.listeners,
+      shortened: shortened?.logs,
       // A broker knows its last epoch only after a clean stop.
       cleanShutdown:
         previousBrokerEpoch >= 0 && previousBrokerEpoch === (before?.epoch ?? previousBrokerEpoch),
-      ignoresFlushMode: !obeysFlushMode(request.unknownTags),
+      ignoresFlushMode: shortened === undefined && !obeysFlushMode(request.unknownTags),
       joining: { previousMayRun: this.#sessions.has(id) },
     });
     if (result.errorCode === errorCode.NONE && this.#isActive) this.#renew(id, result.brokerEpoch);

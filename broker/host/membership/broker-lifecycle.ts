@@ -35,6 +35,8 @@ import { type ControllerGate, ProposalError } from '../controller/controller-gat
 import { flushModeField } from '../controller/flush-mode-tag.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import { ownFeatures } from './own-features.ts';
+import type { ShortenedLogs } from '../../core/controller/brokers/shortened-logs.ts';
+import { shortenedFields } from '../controller/shortened-logs-tag.ts';
 
 export interface BrokerLifecycleOptions extends AdvertisedAddresses {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
@@ -82,6 +84,8 @@ export class BrokerLifecycle implements BrokerMembership {
   #epoch = -1;
   /** Epoch of the last process if it stopped cleanly, later of this one; -1 if logs may have lost records. */
   #previousEpoch = -1;
+  /** Until the first registration. */
+  #shortened: ShortenedLogs | undefined;
   #wantShutDown = false;
   #isStopped = false;
   /** Time from which on the disk counts as writable. */
@@ -123,9 +127,14 @@ export class BrokerLifecycle implements BrokerMembership {
    * Resolves when the broker is active for the first time. Its listeners must be open: a refused connection counts as the end of the
    * process. Rejects with RegistrationError if the controller refuses this broker, or if it stops before.
    */
-  begin(listeners: readonly ListenerAddress[], cleanShutdown: boolean): Promise<void> {
+  begin(
+    listeners: readonly ListenerAddress[],
+    cleanShutdown: boolean,
+    shortened?: ShortenedLogs,
+  ): Promise<void> {
     const { metadata, brokerId } = this.#options;
     this.#listeners = listeners;
+    this.#shortened = shortened;
     if (cleanShutdown) this.#previousEpoch = metadata.image().brokers.get(brokerId)?.epoch ?? 0;
     this.#beginning = Promise.withResolvers<void>();
     void this.#run();
@@ -174,6 +183,7 @@ export class BrokerLifecycle implements BrokerMembership {
         logDirs: [directoryId],
         previousBrokerEpoch: this.#previousEpoch,
         unknownTags: [flushModeField],
+        ...(this.#shortened && shortenedFields(this.#shortened, this.#previousEpoch)),
       }),
     );
     if (code !== errorCode.NONE) {
@@ -191,6 +201,7 @@ export class BrokerLifecycle implements BrokerMembership {
     this.#registered = endpoints;
     this.#epoch = brokerEpoch;
     this.#previousEpoch = brokerEpoch;
+    this.#shortened = undefined;
     ports.logger.info('broker is registered', { brokerEpoch, listeners: endpointsText(endpoints) });
     return 0;
   }

@@ -2,6 +2,7 @@
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { ListenerAddress } from '../../core/config/listener-config.ts';
+import type { ShortenedLogs } from '../../core/controller/brokers/shortened-logs.ts';
 
 export interface PartitionsOfTopic {
   readonly topicId: TopicId;
@@ -22,7 +23,11 @@ export interface BrokerMembership {
   /** True if no controller has renewed the session in time. Other brokers may then lead the partitions of this one. */
   readonly mayBeReplaced: boolean;
   /** Resolves when the broker is registered and may lead partitions. Its listeners must be open. */
-  begin(listeners: readonly ListenerAddress[], cleanShutdown: boolean): Promise<void>;
+  begin(
+    listeners: readonly ListenerAddress[],
+    cleanShutdown: boolean,
+    shortened?: ShortenedLogs,
+  ): Promise<void>;
   /** Called after configurations have changed. Registers again if the advertised addresses differ. */
   refresh(): void;
   /** Called when the disk has become full, has failed, or can be written again. */

@@ -19,6 +19,7 @@ import type { BrokerMembership } from './broker-membership.ts';
 import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import { ownFeatures } from './own-features.ts';
+import type { ShortenedLogs } from '../../core/controller/brokers/shortened-logs.ts';
 
 export interface RegistrationOptions extends AdvertisedAddresses {
   readonly ports: BrokerPorts;
@@ -53,12 +54,16 @@ export class Registration implements BrokerMembership {
   }
 
   /** Registers for the first time in this process. Rejects with ProposalError. */
-  async begin(listeners: readonly ListenerAddress[], cleanShutdown: boolean): Promise<void> {
+  async begin(
+    listeners: readonly ListenerAddress[],
+    cleanShutdown: boolean,
+    shortened?: ShortenedLogs,
+  ): Promise<void> {
     this.#listeners = listeners;
-    await this.#register(cleanShutdown);
+    await this.#register(cleanShutdown, shortened);
   }
 
-  async #register(cleanShutdown: boolean): Promise<void> {
+  async #register(cleanShutdown: boolean, shortened?: ShortenedLogs): Promise<void> {
     const { brokerId, directoryId, controller, config } = this.#options;
     const { brokerEpoch } = await controller.propose('registerBroker', {
       brokerId,
@@ -68,6 +73,7 @@ export class Registration implements BrokerMembership {
       rack: config().brokerRack,
       logDirs: [directoryId],
       cleanShutdown,
+      shortened,
     });
     this.#epoch = brokerEpoch;
   }

@@ -31,7 +31,7 @@ import type { PartitionLeader } from './partition-leader.ts';
 import { firstHighWatermark, Replica } from './replica.ts';
 import { damageOf, type ReplicaDamage } from './replica-damage.ts';
 import { leavingLogReason } from './replica-removals.ts';
-import { ReplicaRoles } from './replica-roles.ts';
+import { ReplicaRoles, type ReplicaRolesOptions } from './replica-roles.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 import { ProducerActivity } from './producer-activity.ts';
 import { SlicedWork } from './sliced-work.ts';
@@ -62,7 +62,7 @@ export interface NotServed {
 const unknownPartition: NotServed = { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION, message: null };
 const ledElsewhere: NotServed = { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, message: null };
 
-export interface ReplicaManagerOptions {
+export interface ReplicaManagerOptions extends Pick<ReplicaRolesOptions, 'reportRecovery'> {
   readonly brokerId: number;
   readonly store: LogStore;
   readonly timers: Timers;
@@ -107,6 +107,7 @@ export class ReplicaManager {
       peers,
       logger,
       tiering: options.tiering,
+      reportRecovery: options.reportRecovery,
       rules: () => this.#rules,
       scheduleFlush: () => this.scheduleFlush(),
       onStartMoved: (stored) => {

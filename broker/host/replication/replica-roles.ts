@@ -36,6 +36,8 @@ export interface ReplicaRolesOptions extends Omit<FollowerContext, 'crc32c' | 'c
   readonly timers: Timers;
   /** Undefined if the cluster has only this broker. */
   readonly peers: RolePeers | undefined;
+  /** Used without `peers`. */
+  readonly reportRecovery?: IsrProposals['propose'] | undefined;
   /** Undefined without a bucket. */
   readonly tiering: () => Tiering | undefined;
   readonly rules: () => PartitionRules;
@@ -73,7 +75,10 @@ export class ReplicaRoles {
       brokerId,
       clock: store.context.clock,
       brokers: peers?.brokers ?? (() => emptyBrokers),
-      proposals: peers?.proposals ?? noProposals,
+      proposals: peers?.proposals ?? {
+        ...noProposals,
+        propose: (leader) => options.reportRecovery?.(leader),
+      },
       rules: options.rules,
     };
     this.#followerContext = {
@@ -127,7 +132,8 @@ export class ReplicaRoles {
       rules.prepareLog(leader);
       leader.onProgress();
       // Otherwise a partition without followers would count as recovering for ever, and wait for the bucket after each start.
-      if (isUnclean && this.#options.tiering() !== undefined) leader.reportRecovery();
+      if (isUnclean && (peers === undefined || this.#options.tiering() !== undefined))
+        leader.reportRecovery();
       else if (leader.unnotedTail !== undefined) leader.reportRecovery();
     }
     if (follower?.hasEnded === true) peers?.fetchers.stop(follower);

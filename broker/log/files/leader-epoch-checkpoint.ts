@@ -3,6 +3,8 @@
 
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import type { EpochStart } from '../../../common/base/leader-epochs.ts';
+import type { Disk } from '../../../common/port/disk.ts';
+import { readTextIfAny } from './atomic-file.ts';
 
 export const leaderEpochCheckpointName = 'leader-epoch-checkpoint';
 
@@ -27,3 +29,7 @@ export function decodeLeaderEpochs(text: string): EpochStart[] | undefined {
   }
   return version === '0' && count === String(starts.length) ? starts : undefined;
 }
+
+/** Empty if the file is missing or damaged. Throws DiskError. */
+export const readLeaderEpochs = (disk: Disk, folder: string): EpochStart[] =>
+  decodeLeaderEpochs(readTextIfAny(disk, `${folder}/${leaderEpochCheckpointName}`) ?? '') ?? [];

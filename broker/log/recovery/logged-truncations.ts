@@ -2,7 +2,7 @@
 // records that a truncation has removed must not reappear, neither from its segments nor from older write-ahead entries.
 
 import { walKey } from '../wal/wal-history.ts';
-import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
+import type { WalEntry } from '../wal/wal-format.ts';
 
 interface Truncation {
   /** Number of the group with the entry. */
@@ -66,9 +66,11 @@ export class LoggedTruncations {
 }
 
 /** Reads the truncations of all partitions. The keys are those of `walKey`. Rejects with WalDamagedError and DiskError. */
-export async function readLoggedTruncations(wal: WriteAheadLog): Promise<Map<string, LoggedTruncations>> {
+export async function truncationsIn(
+  entries: AsyncIterable<WalEntry> | Iterable<WalEntry>,
+): Promise<Map<string, LoggedTruncations>> {
   const found = new Map<string, LoggedTruncations>();
-  for await (const entry of wal.history.aroundControls()) {
+  for await (const entry of entries) {
     if (entry.kind === 'append') continue;
     const key = walKey(entry.topicId, entry.partition);
     const truncations = found.get(key) ?? new LoggedTruncations();

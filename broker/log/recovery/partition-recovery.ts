@@ -18,10 +18,9 @@ import {
   firstHole,
 } from '../../../common/protocol/record-batch.ts';
 import { loadAborted } from './aborted-transactions.ts';
-import { readTextIfAny } from '../files/atomic-file.ts';
 import { scanBatches, type ScanEnd, type ScannedBatch } from '../segment/batch-scan.ts';
 import { CorruptLogError, DamagedLogError } from '../corrupt-log.ts';
-import { decodeLeaderEpochs, leaderEpochCheckpointName } from '../files/leader-epoch-checkpoint.ts';
+import { readLeaderEpochs } from '../files/leader-epoch-checkpoint.ts';
 import type { PartitionLogState } from '../partition-log.ts';
 import { positionOf, type RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import {
@@ -76,8 +75,7 @@ interface Recovery {
 function readEpochs({ context, point }: OpenPartitionOptions): LeaderEpochs {
   const { disk, directory } = context;
   if (point !== undefined) return new LeaderEpochs(EpochPairs.of(point.epochs));
-  const text = readTextIfAny(disk, `${directory}/${leaderEpochCheckpointName}`);
-  return new LeaderEpochs(text === undefined ? [] : decodeLeaderEpochs(text));
+  return new LeaderEpochs(readLeaderEpochs(disk, directory));
 }
 
 /** Loads the newest valid producer snapshot at or below `limit`. Returns its offset, or -1 when there is none. */

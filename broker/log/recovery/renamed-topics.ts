@@ -7,7 +7,8 @@ import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import { readTextIfAny } from '../files/atomic-file.ts';
 import { parsePartitionFolder, partitionFolderName } from '../files/partition-folder.ts';
 import { decodePartitionMetadata, partitionMetadataName } from '../files/partition-metadata.ts';
-import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
+import { readPoints } from '../files/checkpoint-journal.ts';
+import type { CheckpointContext, RecoveryPoint } from '../files/recovery-checkpoint.ts';
 
 type KnownNames = (topicId: TopicId, partition: number) => { readonly topic: string } | undefined;
 
@@ -18,7 +19,7 @@ export function topicIdIn(disk: Disk, folder: string): TopicId | undefined {
 }
 
 /** Returns the points by the present names of their partitions. */
-export function withPresentNames(
+function withPresentNames(
   points: ReadonlyMap<string, RecoveryPoint>,
   known: KnownNames,
 ): Map<string, RecoveryPoint> {
@@ -32,7 +33,7 @@ export function withPresentNames(
 }
 
 /** Returns the names of the misplaced folders, by the names that they should have. Rejects with DiskError. */
-export async function misplacedFolders(
+async function misplacedFolders(
   {
     disk,
     directory,
@@ -56,4 +57,28 @@ export async function misplacedFolders(
   // A folder with the right name wins. A second folder with its topic id is a copy that an administrator has made, and is not used.
   for (const name of inPlace) found.delete(name);
   return found;
+}
+
+export interface StoredNames {
+  readonly points: ReadonlyMap<string, RecoveryPoint>;
+  /** The file of the points is missing or damaged. The first start has written one before it accepted any record. */
+  readonly lacksPoints: boolean;
+  /** The names of misplaced folders, by the names that they should have. */
+  readonly misplaced: ReadonlyMap<string, string>;
+}
+
+/** Reads the points. `known` is undefined if no topic can have been renamed. Rejects with DiskError. */
+export async function namesOf(
+  context: CheckpointContext,
+  known: KnownNames | undefined,
+): Promise<StoredNames> {
+  const stored = await readPoints(context);
+  const points = stored ?? new Map<string, RecoveryPoint>();
+  const lacksPoints = stored === undefined;
+  if (known === undefined) return { points, lacksPoints, misplaced: new Map() };
+  return {
+    points: withPresentNames(points, known),
+    lacksPoints,
+    misplaced: await misplacedFolders(context, known),
+  };
 }

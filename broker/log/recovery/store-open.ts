@@ -14,7 +14,7 @@ import { noSpaceForWal } from '../disk-health.ts';
 import { Checkpointer } from '../checkpointer.ts';
 import { keptFolderName } from '../kept/entry-files.ts';
 import { isCompacted, type LogConfig } from '../log-config.ts';
-import { type LoggedTruncations, readLoggedTruncations } from './logged-truncations.ts';
+import { type LoggedTruncations, truncationsIn } from './logged-truncations.ts';
 import { type LoadedLog, LogStore, type LogStoreContext, type PartitionIdentity } from '../log-store.ts';
 import {
   logStartCheckpointName,
@@ -25,8 +25,8 @@ import { processInParallel } from '../../../common/flow/parallel-work.ts';
 import { deletedFolderName, isDeletedFolder, parsePartitionFolder } from '../files/partition-folder.ts';
 import { type OpenedPartition, openPartition } from './partition-recovery.ts';
 import type { OpenPartitionOptions } from './partition-options.ts';
-import { readPoints } from '../files/checkpoint-journal.ts';
-import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
+import { startWithoutPoint } from './lost-start.ts';
+import { recoveryCheckpointName, type RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import { RecoveryReads } from './recovery-reads.ts';
 import { ScannedTail } from './scanned-tail.ts';
 import type { StoredPartition } from '../stored-partition.ts';
@@ -35,7 +35,7 @@ import { rebuildProducers } from '../truncation.ts';
 import type { WalEntry } from '../wal/wal-format.ts';
 import { walKey } from '../wal/wal-history.ts';
 import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
-import { misplacedFolders, topicIdIn, withPresentNames } from './renamed-topics.ts';
+import { namesOf, type StoredNames, topicIdIn } from './renamed-topics.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { DamagedLogError } from '../corrupt-log.ts';
 import { type NoteBudget, recoveryNotes } from '../producers/log-snapshots.ts';
@@ -68,6 +68,8 @@ export interface OpenStoreOptions {
   readonly mayHaveRenames?: boolean;
   /** Gets the store before the recovery. The caller takes it offline if the write-ahead log fails. */
   readonly onCreated?: (store: LogStore) => void;
+  /** The checkpoint or a needed write-ahead log is missing, as in a new folder. The start waits for this. */
+  readonly onLostFile?: ((name: string) => Promise<void>) | undefined;
   /** A step of the recovery begins. `progress` tells at any time how far it is. */
   readonly onStep?: ((progress: () => string) => void) | undefined;
 }
@@ -83,12 +85,8 @@ export interface OpenedStore {
   readonly replayedBatches: number;
 }
 
-interface Opening extends RecoveredLogs {
+interface Opening extends RecoveredLogs, StoredNames {
   readonly options: OpenStoreOptions;
-  /** The file of the points is missing or damaged. The first start has written one before it accepted any record. */
-  readonly lacksPoints: boolean;
-  /** The names of misplaced folders, by the names that they should have. */
-  readonly misplaced: ReadonlyMap<string, string>;
   readonly recoveryOffsets: ReadonlyMap<string, Offset>;
   readonly startOffsets: ReadonlyMap<string, Offset>;
   /** The keys are those of `walKey`. */
@@ -126,9 +124,14 @@ function optionsFor(
   const key = walKey(identity.topicId, identity.partition);
   const truncations = opening.truncations.get(key);
   const truncatedTo = truncations?.lowestAfter(point?.walGroup) ?? Infinity;
-  const startOffset = (foreign ? opening.startOffsets.get(name) : point?.logStartOffset) ?? 0;
+  const folder = `${directory}/${opening.misplaced.get(name) ?? name}`;
+  const listed = opening.startOffsets.get(name);
+  const startOffset =
+    point?.logStartOffset ??
+    (foreign ? listed : undefined) ??
+    (opening.lacksPoints ? startWithoutPoint(disk, folder, listed) : 0);
   return {
-    context: { disk, files, crc32c, directory: `${directory}/${opening.misplaced.get(name) ?? name}` },
+    context: { disk, files, crc32c, directory: folder },
     reads: opening.reads,
     noteBudget: opening.noteBudget,
     budget,
@@ -358,23 +361,6 @@ export function readClosedAt(disk: Disk, directory: string): number | undefined 
   return group === undefined ? undefined : Number(group);
 }
 
-async function namesOf({
-  context,
-  known,
-  mayHaveRenames,
-}: OpenStoreOptions): Promise<Pick<Opening, 'points' | 'lacksPoints' | 'misplaced'>> {
-  const stored = await readPoints(context);
-  const points = stored ?? new Map<string, RecoveryPoint>();
-  const lacksPoints = stored === undefined;
-  return mayHaveRenames === true
-    ? {
-        points: withPresentNames(points, known),
-        lacksPoints,
-        misplaced: await misplacedFolders(context, known),
-      }
-    : { points, lacksPoints, misplaced: new Map() };
-}
-
 /** Resolves to the number of replayed batches. */
 async function recoverLogs(opening: Opening): Promise<number> {
   const { store, options } = opening;
@@ -420,18 +406,21 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
   const checkpointer = new Checkpointer(store);
   const cleanPath = `${directory}/${cleanShutdownName}`;
   const wasClean = disk.exists(cleanPath);
-  const foreignOffsets = (name: string): Map<string, Offset> =>
-    options.foreign ? readOffsetCheckpoint(disk, `${directory}/${name}`) : new Map<string, Offset>();
+  const offsetsIf = (isNeeded: boolean, name: string): Map<string, Offset> =>
+    isNeeded ? readOffsetCheckpoint(disk, `${directory}/${name}`) : new Map<string, Offset>();
   options.onStep?.(() => 'reading the checkpoint of the logs');
+  const names = await namesOf(context, options.mayHaveRenames === true ? options.known : undefined);
+  if (names.lacksPoints) await options.onLostFile?.(recoveryCheckpointName);
+  else if (!wasClean && wal.history.scan.ringId === undefined) await options.onLostFile?.('wal');
   const opening: Opening = {
     options,
     store,
     checkpointer,
     wasClean,
-    ...(await namesOf(options)),
-    recoveryOffsets: foreignOffsets(recoveryPointCheckpointName),
-    startOffsets: foreignOffsets(logStartCheckpointName),
-    truncations: await readLoggedTruncations(wal),
+    ...names,
+    recoveryOffsets: offsetsIf(options.foreign, recoveryPointCheckpointName),
+    startOffsets: offsetsIf(names.lacksPoints, logStartCheckpointName),
+    truncations: await truncationsIn(wal.history.aroundControls()),
     reads: new RecoveryReads(context.clock),
     noteBudget: { entriesLeft: recoveryNotes.entriesMax },
     scanned: new Map(),

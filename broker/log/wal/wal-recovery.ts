@@ -28,8 +28,10 @@ const searchedBytes = 1 << 20;
 export class WalDamagedError extends Error {
   override readonly name = 'WalDamagedError';
   readonly path: string;
+  readonly damage: string;
   constructor(path: string, message: string) {
-    super(message);
+    super(`${message}; see \`caudal repair write-ahead-log\``);
+    this.damage = message;
     this.path = path;
   }
 }

@@ -26,6 +26,7 @@ import { reservePort } from '../../support/reserved-port.ts';
 import { WireConnection } from '../../support/wire/connection.ts';
 import { append, newPath, newTopic, valuesOf, withClient } from './faults.ts';
 import { eventually, inImage, RunbookSection, scenario, succeed } from './section.ts';
+import { addBystanders } from './bystanders.ts';
 
 const skip = await skipWithoutGarage();
 const adopt = 'caudal restore point --adopt-bucket';
@@ -224,6 +225,8 @@ scenario(
         'log.wal.file.bytes': '4194304',
         'log.retention.check.interval.ms': '500',
         'default.replication.factor': '1',
+        'offsets.topic.num.partitions': '1',
+        'offsets.topic.replication.factor': '1',
       },
       program: inImage(),
     });
@@ -233,10 +236,12 @@ scenario(
     });
     const fixture = new BucketFixture(page, broker, server, await server.newBucket());
     await context.test('feature', () => oldNode(fixture, controller));
+    const checkBystanders = await addBystanders(() => [broker]);
     await context.test('denied, no-bucket, credentials and unavailable', () => wrongSettings(fixture));
     await context.test('damaged', () => damagedObject(fixture));
     await context.test('superseded', async () => olderDisk(fixture, await newPath(context)));
     await context.test('wrong-bucket', () => otherBucket(fixture));
+    await checkBystanders();
   },
   skip,
 );
@@ -280,7 +285,13 @@ scenario(
     const server = await startGarage();
     const bucket = await server.newBucket();
     const broker = await caudalPeer({
-      settings: { 'log.wal.file.bytes': '4194304', 'caudal.remote.heartbeat.ms': '500', ...bucket.settings },
+      settings: {
+        'log.wal.file.bytes': '4194304',
+        'log.retention.check.interval.ms': '500',
+        'offsets.topic.num.partitions': '1',
+        'caudal.remote.heartbeat.ms': '500',
+        ...bucket.settings,
+      },
       program: inImage(),
     });
     context.after(async () => {
@@ -289,6 +300,7 @@ scenario(
     });
     await broker.start();
     await new BucketFixture(new RunbookSection('The bucket'), broker, server, bucket).untilWorking();
+    const checkBystanders = await addBystanders(() => [broker], { hasBucket: true });
     await newTopic(broker, 'orders', ['a']);
     await succeed(broker, 'caudal restore point && caudal topic delete orders');
     assert.doesNotMatch(await page.run(broker, 'caudal restore topic NAME', { NAME: 'orders' }), /--id/);
@@ -333,6 +345,7 @@ scenario(
     await page.run(broker, 'caudal restore export TOPIC --bucket URL --format json > FILE', words);
     await page.run(broker, 'caudal produce TOPIC --format json --keep-partition --file FILE', words);
     assert.deepEqual(await recordsIn(broker, 'orders'), written);
+    await checkBystanders();
   },
   skip,
 );

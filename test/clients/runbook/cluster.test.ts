@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { untilVoters } from '../../../client/admin/quorum-description.ts';
 import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
@@ -26,6 +26,7 @@ import {
   withWire,
 } from './faults.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';
+import { addBystanders } from './bystanders.ts';
 
 const settings = {
   'log.wal.file.bytes': '4194304',
@@ -38,6 +39,7 @@ const settings = {
   'broker.machine': 'shared',
   // The cases choose the places of replicas.
   'auto.leader.rebalance.enable': 'false',
+  'auto.replica.rebalance.enable': 'false',
   // A broker that only pauses must not be fenced: that would move leaders, and change the places of the internal topics.
   'broker.session.timeout.ms': '30000',
 };
@@ -51,6 +53,7 @@ const strayKey = ['a', 'b', 'c', 'd'].find((key) => partitionForKey(Buffer.from(
 let one: CaudalPeer;
 let two: CaudalPeer;
 let three: CaudalPeer;
+let checkBystanders: () => Promise<void>;
 
 function node(id: number, dataFolder?: string): Promise<CaudalPeer> {
   const args = ['--node-id', String(id), '--controller', controllers[id - 1]!, '--peers', controllers.join()];
@@ -81,7 +84,12 @@ before(async () => {
   three = await node(3);
   await Promise.all([one, two, three].map((broker) => broker.start()));
   await untilHealthy();
+  // No case erases broker 1.
+  const offsets = { replicas: [[1, 2]], configs: { 'cleanup.policy': 'compact' } };
+  await withWire(one, (client) => client.createTopic('__consumer_offsets', offsets));
+  checkBystanders = await addBystanders(() => [one, two, three], { replicas: [1, 2] });
 });
+afterEach(() => checkBystanders());
 after(() => Promise.all([one, two, three].map((broker) => broker.remove())));
 
 scenario('A cluster', async (page) => {

@@ -1,10 +1,9 @@
 // The sections of the runbook about the start of a broker and its data folder. The cases share one broker, and each leaves it healthy.
 
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { cp, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { after, before, type TestContext } from 'node:test';
+import type { TestContext } from 'node:test';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { skipWithoutJava } from '../conformance/fixture.ts';
 import { type CaudalPeer, caudalPeer, startCaudal } from '../../support/caudal.ts';
@@ -16,21 +15,19 @@ import { RawProducer } from '../../support/wire/raw-producer.ts';
 import { append, corrupt, newPath, newTopic, untilMetric, valuesOf, withWire } from './faults.ts';
 import { imagePath, imagePrograms } from './image-programs.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';
+import { shareBroker } from './shared-broker.ts';
 
 const withoutJava = await skipWithoutJava();
 const settings = {
   'log.wal.file.bytes': '4194304',
+  'log.retention.check.interval.ms': '250',
+  'offsets.topic.num.partitions': '1',
   'transaction.state.log.num.partitions': '1',
   // After a checkpoint between a write and a kill, the next start would not read that write from the write-ahead log.
   'log.flush.offset.checkpoint.interval.ms': '3600000',
 };
-const removeCheckpoints = 'rm -rf DATA/wal DATA/.kafka_cleanshutdown DATA/*-checkpoint';
 let broker: CaudalPeer;
-
-before(async () => {
-  broker = await startCaudal({ settings, program: inImage() });
-});
-after(() => broker.remove());
+shareBroker(settings, (started) => (broker = started));
 
 /** Returns the line of a start that must fail. */
 async function refusal(folder: string, flags = '', variables = ''): Promise<string> {
@@ -60,16 +57,16 @@ async function newBackup(context: TestContext): Promise<string> {
 
 /** Other sections refer to these steps. */
 async function partitionFromBackup(
-  context: TestContext,
   words: { readonly TOPIC: string; readonly BACKUP: string },
   page = new RunbookSection('A partition from a backup'),
 ): Promise<void> {
-  await whileStopped(async () => {
-    assert.ok(existsSync(join(broker.dataFolder, '.kafka_cleanshutdown')));
-    await page.run(broker, 'cp -a DATA COPY', { COPY: await newPath(context) });
-    await page.run(broker, 'rm -rf DATA/TOPIC-P && cp -a BACKUP/TOPIC-P DATA/', { ...words, P: 0 });
-    await page.run(broker, removeCheckpoints);
-  });
+  await whileStopped(() =>
+    page.run(broker, 'caudal repair partition TOPIC-P --data-dir DATA --from BACKUP --execute', {
+      ...words,
+      P: 0,
+    }),
+  );
+  await withWire(broker, (client) => client.untilServed(words.TOPIC, 1));
 }
 
 /** Leaves a killed broker whose write-ahead log is corrupt before its end. */
@@ -106,6 +103,13 @@ scenario('The broker does not start', async (page, context) => {
     new RegExp(broker.bootstrap),
   );
   assert.match(await refusal(await newPath(context), '--set num.partition=1'), /num\.partitions/);
+  const unlock = 'caudal repair lock --data-dir DATA --execute';
+  assert.match(await page.fail(broker, unlock), /is in use/);
+  const copy = await newPath(context);
+  for (const name of ['.lock', 'meta.properties']) await cp(join(data, name), join(copy, name));
+  assert.match(await refusal(copy), /is in use/);
+  await page.run(broker, unlock, { DATA: copy });
+  assert.deepEqual(await readdir(copy), ['meta.properties']);
   const other = await newPath(context);
   await mkdir(other);
   const expected = `CAUDAL_EXPECTED_CLUSTER_ID=${'A'.repeat(22)}`;
@@ -166,24 +170,36 @@ scenario('Restart', async (page) => {
   assert.equal(await leaderEpoch(), epoch + 1);
 });
 
-scenario('Backup', async (page, context) => {
-  await newTopic(broker, 'saved', ['a']);
-  const copy = await newPath(context);
-  await whileStopped(() => page.run(broker, 'cp -a DATA COPY', { COPY: copy }));
-  await succeed(broker, 'caudal topic delete saved');
-  await whileStopped(() => succeed(broker, `rm -r ${broker.dataFolder} && mv ${copy} ${broker.dataFolder}`));
-  assert.deepEqual(await valuesOf(broker, 'saved'), ['a']);
-});
-
 scenario('A partition from a backup', async (page, context) => {
   await newTopic(broker, 'restored', ['a', 'b']);
   const backup = await newBackup(context);
-  await newTopic(broker, 'newer', ['kept']);
-  await whileStopped(() => removeFolder(join(broker.dataFolder, 'restored-0')));
-  await partitionFromBackup(context, { TOPIC: 'restored', BACKUP: backup }, page);
-  await append(broker, 'restored', ['c']);
-  assert.deepEqual(await valuesOf(broker, 'restored'), ['a', 'b', 'c']);
-  assert.deepEqual(await valuesOf(broker, 'newer'), ['kept']);
+  await append(broker, 'restored', ['c', 'corrupt record', 'lost']);
+  await withWire(broker, (client) => client.mustCommit('billing', 'restored', { 0: 5 }));
+  const untilCommitted = (offset: number): Promise<void> =>
+    eventually(async () =>
+      assert.deepEqual(await withWire(broker, (client) => client.committed('billing', 'restored', [0])), [
+        offset,
+      ]),
+    );
+  const words = { TOPIC: 'restored', P: 0, BACKUP: backup };
+  const cut = page.line(broker, 'caudal repair partition TOPIC-P --data-dir DATA', words);
+  assert.match((await shell(broker, `${cut} --execute`)).stderr, /is in use/);
+  await whileStopped(async () => {
+    await corrupt(join(broker.dataFolder, 'restored-0'), 'corrupt record');
+    assert.match(await succeed(broker, cut), /Lost.*: offsets 3 to 4\n[^]*Nothing was changed/);
+    const plan = await page.run(
+      broker,
+      'caudal repair partition TOPIC-P --data-dir DATA --from BACKUP',
+      words,
+    );
+    assert.match(plan, /Lost.*: offsets 2 to 4\n/);
+    await succeed(broker, `${cut} --execute`);
+  });
+  await untilCommitted(3);
+  await partitionFromBackup(words, page);
+  await append(broker, 'restored', ['x', 'y']);
+  assert.deepEqual(await valuesOf(broker, 'restored'), ['a', 'b', 'x', 'y']);
+  await untilCommitted(2);
 });
 
 scenario('Damaged partitions', async (page, context) => {
@@ -195,13 +211,11 @@ scenario('Damaged partitions', async (page, context) => {
   const current = await newPath(context);
   const useOldFiles = async (): Promise<void> => {
     await removeFolder(current);
-    await rename(folder, current);
+    await mkdir(current);
+    await rename(folder, join(current, 'damaged-0'));
     await cp(old, folder, { recursive: true });
   };
-  const putBack = async (): Promise<void> => {
-    await removeFolder(folder);
-    await rename(current, folder);
-  };
+  const putBack = (): Promise<void> => partitionFromBackup({ TOPIC: 'damaged', BACKUP: current });
   const log = await whileStopped(useOldFiles);
   page.sees(log, 'partition is damaged below its recovery point');
   page.sees(log, 'it ends at N, but records up to offset M were durable');
@@ -213,10 +227,10 @@ scenario('Damaged partitions', async (page, context) => {
   assert.match(search.stderr, /were not checked: damaged-0/);
   // From its next start on, the partition uses the write-ahead log.
   await succeed(broker, 'caudal topic alter damaged --delete-config flush.mode');
-  await whileStopped(putBack);
+  await putBack();
   await append(broker, 'damaged', ['c']);
   page.sees(await whileStopped(useOldFiles, 'kill'), 'it ends at N, the write-ahead log goes on at M');
-  await whileStopped(putBack);
+  await putBack();
   assert.deepEqual(await valuesOf(broker, 'damaged'), ['a', 'b', 'c']);
 
   await whileStopped(() => removeFolder(folder));
@@ -241,10 +255,12 @@ scenario('Stray folders', async (page) => {
   } finally {
     await other.remove();
   }
-  assert.match(
-    await whileStopped(() => page.run(broker, 'rm -r DATA/FOLDER', { FOLDER: 'foreign-0' })),
-    /"strays":0/,
-  );
+  const log = await whileStopped(async () => {
+    const listed = await page.run(broker, 'caudal repair strays --data-dir DATA');
+    assert.deepEqual(listed.match(/^\S+-\d+$/gm), ['foreign-0']);
+    await page.run(broker, 'caudal repair strays FOLDER --data-dir DATA --execute', { FOLDER: 'foreign-0' });
+  });
+  assert.match(log, /"strays":0/);
 });
 
 scenario('A hanging transaction', async (page, context) => {
@@ -270,7 +286,7 @@ scenario('A hanging transaction', async (page, context) => {
     await eventually(async () => assert.equal((await own.end(producer, true, 4)).code, 'NONE'));
     await own.settled();
   });
-  await partitionFromBackup(context, { TOPIC: 'paid', BACKUP: backup });
+  await partitionFromBackup({ TOPIC: 'paid', BACKUP: backup });
   await append(broker, 'paid', ['after']);
   const committed = (): Promise<string> =>
     succeed(broker, 'caudal consume paid --from start --exit --read-committed');
@@ -290,13 +306,26 @@ scenario('A hanging transaction', async (page, context) => {
   assert.equal(await page.run(broker, 'caudal transaction find-hanging'), 'No transaction hangs.\n');
 });
 
-scenario('Giving up the write-ahead log', async (page, context) => {
+scenario('Giving up the write-ahead log', async (page) => {
   await corruptWriteAheadLog(broker);
-  assert.match(await refusal(broker.dataFolder), /write-ahead log /);
-  await page.run(broker, 'cp -a DATA COPY', { COPY: await newPath(context) });
-  await page.run(broker, removeCheckpoints);
+  assert.match(await refusal(broker.dataFolder), /write-ahead log .*caudal repair write-ahead-log/);
+  assert.match(
+    await page.run(broker, 'caudal repair write-ahead-log --data-dir DATA'),
+    /Nothing was changed/,
+  );
+  await page.run(broker, 'caudal repair write-ahead-log --data-dir DATA --execute');
   await broker.start();
   assert.deepEqual(await valuesOf(broker, 'logged'), ['first in the log', 'second', 'third']);
+});
+
+// After the repairs, because a broker on an older copy of its folder may no longer own its bucket.
+scenario('Backup', async (page, context) => {
+  await newTopic(broker, 'saved', ['a']);
+  const copy = await newPath(context);
+  await whileStopped(() => page.run(broker, 'cp -a DATA COPY', { COPY: copy }));
+  await succeed(broker, 'caudal topic delete saved');
+  await whileStopped(() => succeed(broker, `rm -r ${broker.dataFolder} && mv ${copy} ${broker.dataFolder}`));
+  assert.deepEqual(await valuesOf(broker, 'saved'), ['a']);
 });
 
 scenario(

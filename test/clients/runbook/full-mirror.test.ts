@@ -10,6 +10,7 @@ import { until } from '../../support/until.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import { append, newTopic, skipWithoutMount, untilMetric, valuesOf, withClient, withWire } from './faults.ts';
 import { eventually, inImage, scenario } from './section.ts';
+import { addBystanders } from './bystanders.ts';
 
 const settings = {
   'log.wal.file.bytes': '4194304',
@@ -37,6 +38,7 @@ scenario(
         assert.equal(await withWire(target, (client) => client.highWatermark(topic)), end),
       );
 
+    const checkBystanders = await addBystanders(() => [target]);
     await newTopic(source, 'kept', ['a']);
     for (const topic of ['trimmed', 'dropped']) {
       await newTopic(source, topic, [], { 'segment.bytes': '1048576' });
@@ -86,6 +88,7 @@ scenario(
     await run('caudal mirror start MIRROR --topic TOPIC', { TOPIC: 'dropped' });
     await untilEnd('dropped', batchCount + 1);
     assert.deepEqual(await valuesOf(target, 'kept'), ['a', 'trimmed', 'dropped']);
+    await checkBystanders();
   },
   skipWithoutMount(),
 );

@@ -12,6 +12,7 @@ import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
 import { numberedRecords, unexpiring } from '../../support/wire/fixed-records.ts';
 import { eventually, scenario, succeed } from './section.ts';
+import { addBystanders } from './bystanders.ts';
 
 const has = (cause: string) => (mirror: MirrorView) => mirror.problems.some((one) => one.cause === cause);
 const isCopied = (mirror: MirrorView): boolean => mirror.problems.length === 0 && mirror.lagRecords === 0;
@@ -35,6 +36,7 @@ scenario('A mirror', async (page, context) => {
   const run = (step: string, words = {}): Promise<string> =>
     page.run(target, step, { NAME: 'old', ...words });
 
+  const checkBystanders = await addBystanders(() => [target]);
   for (const topic of ['orders', 'scratch', 'taken']) await there.createTopic(topic, unexpiring());
   await there.append('orders', numberedRecords(0, 3));
   await there.append('scratch', numberedRecords(0, 1));
@@ -89,4 +91,5 @@ scenario('A mirror', async (page, context) => {
   await run('caudal mirror stop NAME --yes');
   // The reset marker has the offset after the copied records.
   assert.equal(await here.append('orders', numberedRecords(3, 4)), 4);
+  await checkBystanders();
 });

@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { after, before } from 'node:test';
 import { storageLimits } from '../../../broker/limits.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -26,6 +25,8 @@ import {
   withWire,
 } from './faults.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, succeed } from './section.ts';
+import { shareBroker } from './shared-broker.ts';
+import { addBystanders } from './bystanders.ts';
 
 const settings = {
   'log.wal.file.bytes': '4194304',
@@ -42,11 +43,7 @@ const deleteRecords = 'caudal topic delete-records TOPIC --partition P --before 
 /** More than compaction decompresses by default. */
 const largeBytes = storageLimits.storedPayloadBytesMax + 1;
 let broker: CaudalPeer;
-
-before(async () => {
-  broker = await startCaudal({ settings, program: inImage() });
-});
-after(() => broker.remove());
+shareBroker(settings, (started) => (broker = started));
 
 const produceCode = async (peer: CaudalPeer, topic: string, bytes = 900_000): Promise<number> =>
   (await withWire(peer, (client) => client.produce(topic, batchOfBytes(bytes)))).errorCode;
@@ -63,6 +60,7 @@ scenario(
     const disk = smallDisk(context, 96)!;
     const peer = await startCaudal({ settings, program: inImage(), dataFolder: join(disk, 'data') });
     context.after(() => peer.remove());
+    const checkBystanders = await addBystanders(() => [peer]);
     await newTopic(peer, 'kept', ['a']);
     for (const topic of ['deleted', 'trimmed', 'expired']) {
       await newTopic(peer, topic, [], { 'segment.bytes': '1048576' });
@@ -112,6 +110,7 @@ scenario(
       await until(`all segments are gone: ${name}`, () => freeBytes(disk) > (segments - 0.5) * 900_000);
     }
     assert.deepEqual(await valuesOf(peer, 'kept'), ['a', ...Object.keys(remedies)]);
+    await checkBystanders();
   },
   skipWithoutMount(),
 );

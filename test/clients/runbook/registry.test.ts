@@ -12,6 +12,7 @@ import {
   schemaWithId,
 } from '../../support/schemas/stored-schemas.ts';
 import { eventually, scenario, succeed } from './section.ts';
+import { addBystanders } from './bystanders.ts';
 
 scenario('The schema registry is not ready', async (page, context) => {
   const { off, on } = await offAndOn(context, { settings: { 'caudal.topic.undelete.ms': '3600000' } });
@@ -33,6 +34,7 @@ scenario('The schema registry is not ready', async (page, context) => {
   );
   await off.stop();
   await on.start();
+  const checkBystanders = await addBystanders(() => [on]);
   await sees('has cleanup.policy=delete');
   assert.equal((await askRegistry(on, '/subjects/New/versions', avroOf('New'))).status, 500);
   await page.run(on, 'caudal topic alter _schemas --config cleanup.policy=compact');
@@ -45,4 +47,5 @@ scenario('The schema registry is not ready', async (page, context) => {
 
   await whileOff('caudal topic alter _schemas --partitions 2');
   await sees('has N partitions');
+  await checkBystanders();
 });

@@ -35,6 +35,7 @@ const lateCode: readonly string[] = [
   'broker/features/share-groups/leader/',
   'broker/kafka-import/',
   'broker/offline/',
+  'broker/repair/',
   'broker/features/backups/real/',
   'broker/os/conversion/',
   'broker/os/file-ranges/',

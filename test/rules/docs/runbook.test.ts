@@ -27,6 +27,14 @@ test('a case names each section, command and message of the runbook', () => {
   assert.deepEqual(uncovered(runbookText), []);
 });
 
+test('no step changes a data folder by hand', () => {
+  const steps = [...stepsBySection().values()].flatMap((ofSection) => [...ofSection]);
+  assert.deepEqual(
+    steps.filter((step) => /\bDATA\b/.test(step) && !/^caudal [^;&|>]*$/.test(step)),
+    ['cp -a DATA COPY'],
+  );
+});
+
 test('the runbook explains each cause of a problem, blocker or warning of a mirror', () => {
   const causes = [...mirrorAdvice('old').keys()];
   assert.deepEqual(

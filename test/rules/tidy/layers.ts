@@ -111,7 +111,7 @@ const broker: readonly Layer[] = [
     [...brokerGround, ...metadata, 'broker/core/removal', 'broker/log', ...host],
     'broker/server',
   ),
-  ...rows('portable', [...brokerInside, 'broker/config.ts'], 'broker/kafka-import'),
+  ...rows('portable', [...brokerInside, 'broker/config.ts'], 'broker/kafka-import', 'broker/repair'),
   ...rows('portable', [...brokerInside, 'common/telemetry'], 'broker/observe'),
   ...rows('portable', [...brokerInside, 'broker/config.ts', 'broker/observe'], 'broker/cluster'),
   ...rows(

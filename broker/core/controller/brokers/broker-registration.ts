@@ -34,6 +34,7 @@ import type { ControllerView } from '../controller-view.ts';
 import type { WantedChange } from '../partition-change.ts';
 import { PartitionChanges } from '../partition-changes.ts';
 import { replicatedMarkRecords } from '../topics/default-replication.ts';
+import { isShortened, returnOfShortened, type ShortenedLogs } from './shortened-logs.ts';
 
 export interface RegisterBrokerCommand {
   readonly brokerId: BrokerId;
@@ -47,6 +48,7 @@ export interface RegisterBrokerCommand {
   readonly logDirs: readonly Uuid[];
   /** True if every log was closed cleanly. Also true for a broker that never ran. */
   readonly cleanShutdown: boolean;
+  readonly shortened?: ShortenedLogs | undefined;
   /** True for a broker of Apache Kafka. */
   readonly ignoresFlushMode?: boolean;
   /** Undefined if this is the only broker that the cluster can have. Its registration is never refused. */
@@ -90,7 +92,11 @@ export function decideBrokerRegistration(
     ...(isSameProcess ? [] : markDeletions(view.image, brokerId, [absenceConfig])),
   ]);
   if (!isSameProcess) {
-    changes.adaptReplicasOf(brokerId, (partition) => returnOf(partition, command, before));
+    const { shortened } = command;
+    changes.adaptReplicasOf(brokerId, (partition, { id }, index) => ({
+      ...returnOf(partition, command, before),
+      ...(shortened && isShortened(shortened, id, index) && returnOfShortened(partition, brokerId)),
+    }));
   }
   return { records: changes.records, response: { ...noError, brokerEpoch } };
 }

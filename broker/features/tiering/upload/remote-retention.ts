@@ -100,5 +100,8 @@ export function remoteRetention(
     ownsObjects && place.leader.isUnclean && place.leader.hasFollowers && gaps[0]?.from === logStartOffset
       ? gaps[0]
       : undefined;
-  return { segments, abandonedBelow: Math.min(first?.end ?? 0, manager.damagedFrom) };
+  // A log whose checkpoint was lost starts at 0. Its leader epochs still begin at the real start.
+  const [gap] = gaps;
+  const isDeleted = ownsObjects && gap?.from === 0 && gap.end <= (log.epochs.starts[0]?.startOffset ?? 0);
+  return { segments, abandonedBelow: Math.min(isDeleted ? gap.end : (first?.end ?? 0), manager.damagedFrom) };
 }

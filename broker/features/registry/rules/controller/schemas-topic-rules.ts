@@ -92,7 +92,9 @@ function losesRecords(topic: TopicImage, { type, value }: MetadataRecord): boole
     return value.topicId === topic.id && (value.name !== topic.name || cutsLog(topic, mirrorIn(value)));
   if (type !== 'PartitionChangeRecord' || value.topicId !== topic.id || value.partitionId !== 0) return false;
   const before = topic.partitions[0]!;
-  const { leader, leaderRecoveryState } = partitionChanged(before, value);
+  const { leader, leaderRecoveryState, losses } = partitionChanged(before, value);
+  // The only replica has returned with a shortened log.
+  if (leaderRecoveryState === 1 && before.replicas.length === 1 && losses !== before.losses) return true;
   const wasComplete = before.isr.includes(leader) || before.eligibleLeaderReplicas.includes(leader);
   // An unclean election: the new leader is in Kafka's state RECOVERING (1), and may lack committed records.
   return leader !== noLeader && leaderRecoveryState === 1 && !wasComplete;

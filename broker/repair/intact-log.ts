@@ -1,0 +1,102 @@
+// Finds the records of a partition folder up to its first damage, and copies them. It never changes that folder.
+
+import { DiskError } from '../../common/port/disk.ts';
+import { batchLastOffset, batchLeaderEpoch } from '../../common/protocol/record-batch.ts';
+import { scanBatches } from '../log/segment/batch-scan.ts';
+import { segmentBaseOffset, segmentName } from '../log/segment/segment.ts';
+import type { RepairContext } from './repair.ts';
+
+export interface IntactFile {
+  readonly name: string;
+  bytes: number;
+}
+
+export interface IntactLog {
+  readonly folder: string;
+  readonly segments: IntactFile[];
+  /** The base offset of the first segment. */
+  readonly first: number;
+  end: number;
+  lastEpoch: number;
+  damage?: string;
+}
+
+const copyStepBytes = 1 << 20;
+
+/** The offsets in the names of the files with this suffix, in ascending order. Throws DiskError. */
+export function offsetsOfFiles({ disk }: RepairContext, folder: string, suffix: string): number[] {
+  const entries = disk.exists(folder) ? disk.list(folder) : [];
+  return entries.flatMap(({ name }) => segmentBaseOffset(name, suffix) ?? []).sort((a, b) => a - b);
+}
+
+async function addSegment({ disk, crc32c }: RepairContext, log: IntactLog, next: number[]): Promise<void> {
+  const segment: IntactFile = { name: `${segmentName(log.end)}.log`, bytes: 0 };
+  const file = disk.open(`${log.folder}/${segment.name}`, 'read');
+  try {
+    const scan = scanBatches({
+      file,
+      from: 0,
+      to: file.size(),
+      crc32c,
+      minOffset: log.end,
+      boundaries: next,
+    });
+    let step = await scan.next();
+    for (; step.done !== true; step = await scan.next()) {
+      const { bytes, start, position, length } = step.value;
+      segment.bytes = position + length;
+      log.end = batchLastOffset(bytes, start) + 1;
+      log.lastEpoch = batchLeaderEpoch(bytes, start);
+    }
+    if (step.value.kind === 'invalid') log.damage = `${segment.name}: ${step.value.reason}`;
+  } catch (error) {
+    if (!(error instanceof DiskError && error.code === 'io')) throw error;
+    log.damage = error.message;
+  } finally {
+    file.close();
+  }
+  if (segment.bytes > 0) log.segments.push(segment);
+}
+
+/** Ignores the segments below `start` and below the local start. Rejects with DiskError. */
+export async function readIntactLog(
+  context: RepairContext,
+  folder: string,
+  start: number,
+): Promise<IntactLog> {
+  const from = Math.max(start, ...offsetsOfFiles(context, folder, '.local-start'));
+  const all = offsetsOfFiles(context, folder, '.log');
+  const bases = all.filter((_, index) => (all[index + 1] ?? Infinity) > from);
+  const first = bases[0] ?? from;
+  const log: IntactLog = { folder, segments: [], first, end: first, lastEpoch: -1 };
+  for (const [index, base] of bases.entries()) {
+    if (base === log.end) await addSegment(context, log, bases.slice(index + 1, index + 2));
+    else log.damage = `the next segment begins at offset ${base}`;
+    if (log.damage !== undefined) break;
+  }
+  return log.end > from ? log : { ...log, segments: [], first: from, end: from };
+}
+
+/** Copies the first bytes of a file durably, with its time, which retention may use. Rejects with DiskError. */
+export async function copyIntact(
+  { disk }: RepairContext,
+  { name, bytes }: IntactFile,
+  folders: { readonly from: string; readonly to: string },
+): Promise<void> {
+  const source = disk.open(`${folders.from}/${name}`, 'read');
+  const target = disk.open(`${folders.to}/${name}`, 'create');
+  try {
+    const buffer = new Uint8Array(Math.min(bytes, copyStepBytes));
+    for (let position = 0; position < bytes; position += buffer.length) {
+      const part = buffer.subarray(0, bytes - position);
+      if ((await source.read(part, position)) < part.length)
+        throw new DiskError('io', source.path, `${source.path} has changed during the repair`);
+      target.writeSync([part], position);
+    }
+    target.setModifiedMs(source.modifiedMs());
+    await target.sync();
+  } finally {
+    source.close();
+    target.close();
+  }
+}
