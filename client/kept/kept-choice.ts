@@ -1,6 +1,7 @@
 /** Chooses the kept records that are written again, and their partitions. The plan and the write both use it. */
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { KeptOutcome } from '../../common/protocol/kept/kept-outcome.ts';
+import { isDraining, lastFolds } from '../admin/folds.ts';
 import { recordBytesBound } from '../batch-encoder.ts';
 import { ApiError } from '../errors.ts';
 import { homePartitions } from '../home-partition.ts';
@@ -45,6 +46,13 @@ export const otherReasonsOf = (entries: readonly ListedKeptEntry[]): string[] =>
   ...new Set(entries.filter((entry) => !isLost(entry)).map(({ reason }) => reason)),
 ];
 
+function cutOffsetsOf(entries: readonly ListedKeptEntry[]): Map<number, number> {
+  const offsets = new Map<number, number>();
+  for (const { partition, startOffset } of entries.filter(isLost))
+    offsets.set(partition, Math.min(startOffset, offsets.get(partition) ?? Infinity));
+  return offsets;
+}
+
 async function* windowsOf(parts: AsyncIterable<KeptPart>, bytesMax: number): AsyncGenerator<KeptPart[]> {
   const window: KeptPart[] = [];
   let bytes = 0;
@@ -71,21 +79,22 @@ export async function* chooseKept(reader: KeptReader, order: RewriteOrder): Asyn
     throw new ApiError(errorCode.INVALID_PARTITIONS, topic, detail);
   }
   const compares = rules.mayBeCompacted && order.replacesNewer !== true;
-  for (const [former, own] of Map.groupBy(entries, ({ partition }) => partition)) {
-    const partition = homeOf(former)!;
-    const cutOffset = own.filter(isLost).reduce((first, one) => Math.min(first, one.startOffset), Infinity);
-    const log = { route, partition, cutOffset, tombstoneMs: rules.tombstoneMs, ownProducerId };
-    for await (const window of windowsOf(exportKept(reader, own), compares ? windowBytes : 1 << 20)) {
-      yield* window.filter((part) => part.kind === 'gap');
-      const records = window.filter((part) => part.kind === 'record');
-      const newer = compares ? await NewerValues.read(reader, log, records) : undefined;
-      for (const part of records) {
-        const verdict = outcomes.includes(part.outcome)
-          ? (newer?.verdictOn(part) ?? 'write')
-          : 'other-outcome';
-        const isIncluded = verdict === 'absent' && order.withAbsentKeys === true;
-        yield { ...part, partition, verdict: isIncluded ? 'write' : verdict };
-      }
+  const fold = (await lastFolds(reader.cluster, [topic])).get(topic);
+  const homesOf = (partition: number): number[] => {
+    const home = homeOf(partition)!;
+    // The broker redirects the writes to a closed partition.
+    return fold !== undefined && isDraining(fold) && home >= fold.to ? [home % fold.to, home] : [home];
+  };
+  const { tombstoneMs } = rules;
+  const target = { route, homesOf, cutOffsets: cutOffsetsOf(entries), tombstoneMs, ownProducerId };
+  for await (const window of windowsOf(exportKept(reader, entries), compares ? windowBytes : 1 << 20)) {
+    yield* window.filter((part) => part.kind === 'gap');
+    const records = window.filter((part) => part.kind === 'record');
+    const newer = compares ? await NewerValues.read(reader, target, records) : undefined;
+    for (const part of records) {
+      const verdict = outcomes.includes(part.outcome) ? (newer?.verdictOn(part) ?? 'write') : 'other-outcome';
+      const isIncluded = verdict === 'absent' && order.withAbsentKeys === true;
+      yield { ...part, partition: homeOf(part.entry.partition)!, verdict: isIncluded ? 'write' : verdict };
     }
   }
 }

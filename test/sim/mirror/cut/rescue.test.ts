@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { createPartitions } from '../../../../client/admin/admin.ts';
 import type { KeptReader } from '../../../../client/kept/kept-export.ts';
 import { type ListedKeptEntry, listKept } from '../../../../client/kept/kept-list.ts';
 import { planKept, produceKept } from '../../../../client/kept/kept-produce.ts';
@@ -10,7 +11,7 @@ import { blockingCompression } from '../../../../common/os/blocking-compression.
 import type { Compression } from '../../../../common/port/compression.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { noCompression } from '../../world/no-compression.ts';
-import { put, tableOf } from '../fold/fold-steps.ts';
+import { fold, put, tableOf, untilListed, untilPhase } from '../fold/fold-steps.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
 import { cut, failback, failOver, leave, untilCopied } from './cut-steps.ts';
@@ -136,3 +137,35 @@ mirrorStory(
     }
   },
 );
+
+mirrorStory('a rescue leaves a key alone that has moved on to an added partition', async (clusters) => {
+  const { source, target } = clusters;
+  await source.create(orders, 2, { 'cleanup.policy': 'compact' });
+  await put(source, 0, 'a=old');
+  await put(source, 1, 'c=old');
+  await failOver(source, target, async () => {
+    await put(source, 0, 'a=lost', 'b=lost', 'c=lost');
+    await put(source, 1, 'd=lost');
+  });
+  const entries = await comeBack(clusters);
+  await createPartitions(source.cluster, new Map([[orders, 3]]));
+  await untilListed(source, 3);
+  await put(source, 2, 'a=new', 'b=');
+  await produceKept(readerOf(source), entries, committed);
+  assert.deepEqual(await tableOf(source), [['a=old', 'c=lost'], ['c=old', 'd=lost'], ['a=new']]);
+});
+
+mirrorStory('a rescue during a fold leaves the newer values of the target alone', async (clusters) => {
+  const { source, target } = clusters;
+  await source.create(orders, 2, { 'cleanup.policy': 'compact' });
+  await put(source, 1, 'a=old');
+  await failOver(source, target, () => put(source, 1, 'a=lost', 'b=lost', 'c=lost'));
+  const entries = await comeBack(clusters);
+  await fold(source, 1);
+  await untilPhase(source, 'drain');
+  await put(source, 0, 'a=new', 'b=');
+  await produceKept(readerOf(source), entries, committed);
+  const table = await tableOf(source);
+  assert.equal(table.length, 2, 'the closed partition is still listed');
+  assert.deepEqual(table[0], ['a=new', 'c=lost']);
+});
