@@ -20,7 +20,7 @@ export async function servedRecords(
   const records: ServedRecord[] = [];
   const client = rawClientAt(ports, address);
   for (let offset: number = stored.log.logStartOffset; offset < lastStableOffset; ) {
-    const segment = stored.log.segments[stored.log.segmentIndexFor(offset)]!;
+    const segments = stored.log.segments.slice(stored.log.segmentIndexFor(offset));
     const answer = await client.fetchPartition(topic, {
       partition,
       offset,
@@ -31,8 +31,8 @@ export async function servedRecords(
     });
     assert.equal(errorName(answer.errorCode), 'NONE');
     const next = offsetAfter(answer);
-    // The response is empty if compaction replaces the segment during the read.
-    if (next === undefined && segment.removed) continue;
+    // The response is empty if compaction replaces a segment during the read.
+    if (next === undefined && segments.some(({ removed }) => removed)) continue;
     assert.ok(next !== undefined, `${address} serves nothing at offset ${offset}`);
     for (const { key, value } of shownBatches(answer).flatMap(recordsIn))
       records.push([textOf(key)!, textOf(value)]);
