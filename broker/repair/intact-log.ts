@@ -3,7 +3,9 @@
 import { DiskError } from '../../common/port/disk.ts';
 import { batchLastOffset, batchLeaderEpoch } from '../../common/protocol/record-batch.ts';
 import { scanBatches } from '../log/segment/batch-scan.ts';
-import { segmentBaseOffset, segmentName } from '../log/segment/segment.ts';
+import { FilePool } from '../log/segment/file-pool.ts';
+import { proofOfScan } from '../log/segment/offset-proof.ts';
+import { Segment, segmentBaseOffset, segmentName } from '../log/segment/segment.ts';
 import type { RepairContext } from './repair.ts';
 
 export interface IntactFile {
@@ -31,6 +33,9 @@ export function offsetsOfFiles({ disk }: RepairContext, folder: string, suffix: 
 
 async function addSegment({ disk, crc32c }: RepairContext, log: IntactLog, next: number[]): Promise<void> {
   const segment: IntactFile = { name: `${segmentName(log.end)}.log`, bytes: 0 };
+  const files = new FilePool(disk, 2);
+  const stored = Segment.stored({ disk, files, crc32c, directory: log.folder }, log.end, next[0] ?? log.end);
+  stored.hasOffsetProof = disk.exists(stored.path('.offsetproof'));
   const file = disk.open(`${log.folder}/${segment.name}`, 'read');
   try {
     const scan = scanBatches({
@@ -39,6 +44,7 @@ async function addSegment({ disk, crc32c }: RepairContext, log: IntactLog, next:
       to: file.size(),
       crc32c,
       minOffset: log.end,
+      provenEnd: proofOfScan(stored),
       boundaries: next,
     });
     let step = await scan.next();
@@ -54,6 +60,7 @@ async function addSegment({ disk, crc32c }: RepairContext, log: IntactLog, next:
     log.damage = error.message;
   } finally {
     file.close();
+    files.closeAll();
   }
   if (segment.bytes > 0) log.segments.push(segment);
 }

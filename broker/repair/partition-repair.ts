@@ -70,9 +70,11 @@ async function stageLog(
   disk.makeDirectory(to);
   for (const segment of log.segments) await copyIntact(context, segment, folders);
   // Only this snapshot knows the producers and open transactions from before the first segment.
-  const name = `${segmentName(log.first)}.snapshot`;
-  if (disk.exists(`${log.folder}/${name}`))
-    await copyIntact(context, { name, bytes: disk.stat(`${log.folder}/${name}`).size }, folders);
+  const snapshot = `${segmentName(log.first)}.snapshot`;
+  const proofs = log.segments.map(({ name }) => name.replace('.log', '.offsetproof'));
+  for (const name of [snapshot, ...proofs])
+    if (disk.exists(`${log.folder}/${name}`))
+      await copyIntact(context, { name, bytes: disk.stat(`${log.folder}/${name}`).size }, folders);
   if (point.logStartOffset < log.first)
     await replaceFile(disk, `${to}/${segmentName(log.first)}.local-start`, '');
   await replaceFile(disk, `${to}/${partitionMetadataName}`, encodePartitionMetadata(point.topicId));

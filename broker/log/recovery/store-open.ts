@@ -126,9 +126,10 @@ function optionsFor(
   const truncatedTo = truncations?.lowestAfter(point?.walGroup) ?? Infinity;
   const folder = `${directory}/${opening.misplaced.get(name) ?? name}`;
   const listed = opening.startOffsets.get(name);
+  const isImported = foreign && opening.options.onLostFile === undefined;
   const startOffset =
     point?.logStartOffset ??
-    (foreign ? listed : undefined) ??
+    (isImported ? listed : undefined) ??
     (opening.lacksPoints ? startWithoutPoint(disk, folder, listed) : 0);
   return {
     context: { disk, files, crc32c, directory: folder },

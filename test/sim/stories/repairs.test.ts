@@ -5,6 +5,7 @@ import type { RepairContext, RepairPlan } from '../../../broker/repair/repair.ts
 import { planStrayRepair } from '../../../broker/repair/stray-repair.ts';
 import { planWalRepair } from '../../../broker/repair/wal-repair.ts';
 import { stagedRepairName } from '../../../broker/log/recovery/staged-repair.ts';
+import { batchBytes } from '../../../common/protocol/record-batch.ts';
 import { ledgerBystander, valuesFrom } from '../../support/wire/bystanders.ts';
 import { RawProducer } from '../../support/wire/raw-producer.ts';
 import { Administrator } from '../scenario/administrator.ts';
@@ -97,6 +98,27 @@ repairStory('a repaired partition still hides its aborted records', ['alone'], a
     await fixture.start();
   }
 });
+
+repairStory(
+  'a repair finds a base offset that has moved within a gap',
+  ['without a bucket'],
+  async (fixture) => {
+    const { cluster } = fixture;
+    await create(fixture, [1], { 'cleanup.policy': 'compact', 'segment.ms': 5_000 });
+    await fixture.write('a', 'b', 'b', 'c');
+    await cluster.world.sleep(6_000);
+    await fixture.write('d');
+    await cluster.until(() => cluster.log(1).cleanedOffset >= 4);
+    const { logPath } = cluster.log(1).segments[0]!;
+    await cluster.stop(1);
+    const secondBatch = batchBytes(fixture.disk.readFile(logPath), 0);
+    const file = fixture.disk.open(logPath, 'write');
+    file.writeSync([Uint8Array.of(1)], secondBatch + 7);
+    file.close();
+    await repairAndStart(fixture, cutOrders);
+    await fixture.assertContinuesAfter('a');
+  },
+);
 
 repairStory('groups follow the loss of a write-ahead log', both, async (fixture) => {
   await damageWal(fixture);
