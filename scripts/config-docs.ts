@@ -47,6 +47,19 @@ function overridableRow(definition: OverridableConfigDefinition): string[] {
   return [...shared(definition), synonyms, meaningOf(definition)];
 }
 
+/** Many unused settings share their reason. A default matters only where no other value is accepted. */
+function unusedTable(definitions: readonly ConfigDefinition[]): string {
+  const nameOf = (definition: ConfigDefinition): string =>
+    definition.unsupported === undefined || definition.default === null
+      ? code(definition.name)
+      : code(`${definition.name}=${definition.default}`);
+  const rows = Array.from(Map.groupBy(definitions, meaningOf), ([meaning, group]) => [
+    meaning,
+    group.map(nameOf).join(', '),
+  ]);
+  return table(['In Caudal', 'Settings'], rows);
+}
+
 function body(): string {
   const broker = [...brokerConfigs.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   const brokerTable = (definitions: readonly BrokerConfigDefinition[]): string =>
@@ -86,8 +99,9 @@ function body(): string {
     '',
     'Configuration files for Kafka may contain these settings. Settings without an effect are accepted, and DescribeConfigs',
     'returns them. Settings for missing security features are rejected, unless the value is the default or empty.',
+    'Types, defaults and valid values are those of Kafka.',
     '',
-    brokerTable(broker.filter(({ documentation }) => documentation === '')),
+    unusedTable(broker.filter(({ documentation }) => documentation === '')),
   ].join('\n');
 }
 
