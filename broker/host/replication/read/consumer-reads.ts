@@ -156,6 +156,8 @@ export class ConsumerReads {
    * keeps its position and asks again. So its fetch must wait for records at `offset`.
    */
   #withoutRecords(target: ConsumerTarget, gap: Uint8Array, offset: number): ReadResult {
+    // Retention may have deleted records before that batch meanwhile. The next fetch tells the consumer.
+    if (target.fetchOffset < target.partition.stored.log.logStartOffset) return nothingRead;
     const none = { ...nothingRead, aborted: [] };
     if (!this.#mayBeKafkaGo) return withBatch(none, gap, target);
     target.waitOffset = offset;

@@ -327,3 +327,16 @@ test('a consumer gets the records that have replaced empty batches after a trunc
   await running.done;
   assert.equal(offsetAfter(running.results![0]!.read), 3);
 });
+
+test('no empty batch moves a consumer past records that retention deletes before a queued read', async () => {
+  const bench = new Bench(2);
+  const { log } = bench.fixture;
+  log.roll();
+  bench.appendEmpty(2);
+  log.tail.clear();
+  const consumer = bench.consumer(false);
+  const [, , queued] = [0, 1, 2].map(() => bench.fetch({ ...consumer, maxWaitMs: 0 }));
+  log.dropSegments(1);
+  await queued!.done;
+  assert.equal(queued!.bytes, 0);
+});
