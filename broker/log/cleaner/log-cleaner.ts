@@ -24,6 +24,7 @@ import { type CleaningRange, cleaningRange, isWorthMerging, segmentGroups } from
 import type { CleaningCounts, CleaningPass } from './cleaning-pass.ts';
 import { cleaningFacts, learnTimes, rollOverdue } from './cleaning-facts.ts';
 import { buildOffsetMap } from './map-building.ts';
+import { MissingProofs } from './missing-proofs.ts';
 import { NewestOffsets } from './newest-offsets.ts';
 import { OffsetMap, slotsFor } from './offset-map.ts';
 import { CleaningAborted, Pacer, type PacerOptions } from './pacer.ts';
@@ -82,6 +83,7 @@ const checkpointedEnd = ({ recoverySegment, durableCompactionEnd }: StoredPartit
 export class LogCleaner {
   readonly #options: LogCleanerOptions;
   readonly #uncleanable = new Map<StoredPartition, Uncleanable>();
+  readonly #missingProofs: MissingProofs;
   readonly statistics: CleanerStatistics = {
     cleanings: 0,
     failures: 0,
@@ -98,6 +100,7 @@ export class LogCleaner {
 
   constructor(options: LogCleanerOptions) {
     this.#options = options;
+    this.#missingProofs = new MissingProofs(options.store);
   }
 
   /** Stops the current cleaning at its next pause and starts no new one. */
@@ -111,7 +114,7 @@ export class LogCleaner {
     return this.#uncleanable;
   }
 
-  /** Cleans logs until none is due. Returns the number of cleanings. */
+  /** Cleans logs until none is due, and then writes missing proofs. Returns the number of cleanings. */
   async run(): Promise<number> {
     this.statistics.lastRunAt = this.#options.store.context.clock.monotonic();
     // Old segments of earlier cleanings go now, instead of at the next retention run.
@@ -122,6 +125,13 @@ export class LogCleaner {
       if (await this.#guarded(next, () => this.#clean(next!))) count++;
       else done.add(next);
     }
+    await this.#missingProofs.writeIfDue(this.statistics.lastRunAt, (stored) =>
+      this.#mustStop ||
+      this.#options.store.state !== 'online' ||
+      this.#options.stableOffset(stored) === undefined
+        ? undefined
+        : this.#newPass(stored),
+    );
     return count;
   }
 
@@ -230,8 +240,8 @@ export class LogCleaner {
     const { log } = stored;
     const { clock, logger } = store.context;
     const began = clock.monotonic();
-    const counts: CleaningCounts = { bytesRead: 0, bytesWritten: 0, recordsRead: 0, recordsRemoved: 0 };
-    const pass = this.#newPass(stored, counts);
+    const pass = this.#newPass(stored);
+    const { counts } = pass;
     const map = this.#newMap(range);
     try {
       const segments = log.segments.filter(
@@ -272,7 +282,7 @@ export class LogCleaner {
     statistics.recordsRemoved += counts.recordsRemoved;
   }
 
-  #newPass({ log }: StoredPartition, counts: CleaningCounts): CleaningPass {
+  #newPass({ log }: StoredPartition): CleaningPass {
     const { store, compression, budget, pause, settings } = this.#options;
     const pacer = new Pacer({
       clock: store.context.clock,
@@ -281,6 +291,7 @@ export class LogCleaner {
       bytesPerSecond: () => settings().bytesPerSecond,
       isAborted: () => log.closed || this.#mustStop,
     });
+    const counts = { bytesRead: 0, bytesWritten: 0, recordsRead: 0, recordsRemoved: 0 };
     return { log, compression, pacer, counts };
   }
 

@@ -123,10 +123,12 @@ export class SegmentCopy {
   /** Stores the checksums of the base offsets beside the output, or beside the input that stays as it is. */
   async writeProof(): Promise<void> {
     const { pacer } = this.#pass;
-    await this.#proof.write(this.#deferred?.segment ?? this.#output, async () => {
-      await pacer.rest();
-      pacer.check();
-    });
+    const segment = this.#deferred?.segment ?? this.#output;
+    if (this.#proof.hasGaps(segment))
+      await this.#proof.write(segment, async () => {
+        await pacer.rest();
+        pacer.check();
+      });
     pacer.check();
   }
 

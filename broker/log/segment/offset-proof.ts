@@ -4,8 +4,8 @@
 // The file has one entry for each 4 KiB of the segment, about the batches that begin there. It has the sum of
 // their base offsets, and that sum weighted by their places. Together, the two show which batch is wrong.
 //
-// An entry also has a hash of itself, of the checksums of its batches, and of the size and end of the segment.
-// So it is not used if it is damaged, or if any release has changed the segment.
+// An entry also has a hash of itself, of the checksums and leader epochs of its batches, and of the size and
+// end of the segment. So it is not used if it is damaged, or if any release has changed the segment.
 
 import { DiskError, isNoSpace } from '../../../common/port/disk.ts';
 import {
@@ -14,6 +14,7 @@ import {
   batchCrc,
   batchHeaderBytes,
   batchLastOffset,
+  batchLeaderEpoch,
 } from '../../../common/protocol/record-batch.ts';
 import type { ScanOptions } from './batch-scan.ts';
 import { syncIndexFile } from './indexed-segment.ts';
@@ -52,7 +53,7 @@ class PageSums {
     const offset = batchBaseOffset(bytes, start) | 0;
     this.sum = (this.sum + offset) | 0;
     this.weighted = (this.weighted + Math.imul(++this.count, offset)) | 0;
-    this.checksums = mix(this.checksums, batchCrc(bytes, start));
+    this.checksums = mix(mix(this.checksums, batchCrc(bytes, start)), batchLeaderEpoch(bytes, start));
   }
 }
 
@@ -84,9 +85,10 @@ export class OffsetProofBuilder {
 
   add(bytes: Uint8Array, start: number): void {
     const page = pageOf(this.#position);
-    while (this.#pieces.length * pieceEntries <= page)
+    const end = this.#position + batchBytes(bytes, start);
+    while (this.#pieces.length * pieceEntries <= pageOf(end - 1))
       this.#pieces.push(viewOf(new Uint8Array(pieceEntries * entryBytes)));
-    const piece = this.#pieces.at(-1)!;
+    const piece = this.#pieces[Math.floor(page / pieceEntries)]!;
     const at = (page % pieceEntries) * entryBytes;
     if (piece.getUint32(at) === 0) {
       piece.setUint32(at, this.#position + 1);
@@ -96,16 +98,19 @@ export class OffsetProofBuilder {
     piece.setInt32(at + sumAt, this.#sums.sum);
     piece.setInt32(at + weightedAt, this.#sums.weighted);
     piece.setInt32(at + hashAt, this.#sums.checksums);
-    this.#position += batchBytes(bytes, start);
+    this.#position = end;
     this.#coveredOffsets += batchLastOffset(bytes, start) + 1 - batchBaseOffset(bytes, start);
   }
 
+  hasGaps(segment: Segment): boolean {
+    return this.#coveredOffsets < segment.nextOffset - segment.baseOffset;
+  }
+
   /**
-   * Writes what the file lacks, if the segment has gaps. `rest` pauses, and throws if the log was closed. After
-   * a full disk, the next cleaning tries again. Rejects with DiskError.
+   * Writes what the file lacks. `rest` pauses, and throws if the log was closed. Returns false if the disk is
+   * full, or the segment has changed. Rejects with DiskError.
    */
-  async write(segment: Segment, rest: () => Promise<void>): Promise<void> {
-    if (this.#coveredOffsets === segment.nextOffset - segment.baseOffset) return;
+  async write(segment: Segment, rest: () => Promise<void>): Promise<boolean> {
     const { truncations } = segment;
     let isWritten = false;
     try {
@@ -114,7 +119,7 @@ export class OffsetProofBuilder {
         const count = Math.min(pieceEntries, pageOf(this.#position - 1) + 1 - page);
         const stored = hasOffsetProof(segment) ? await readEntries(segment, page, count) : undefined;
         await rest();
-        if (segment.removed || segment.truncations !== truncations) return;
+        if (segment.removed || segment.truncations !== truncations) return false;
         for (let at = 0; at < count * entryBytes; at += entryBytes)
           piece.setInt32(at + hashAt, entryHash(piece, at, piece.getInt32(at + hashAt), segment));
         const bytes = new Uint8Array(piece.buffer, 0, count * entryBytes);
@@ -123,8 +128,10 @@ export class OffsetProofBuilder {
         isWritten = true;
       }
       if (isWritten) await syncIndexFile(segment, suffix);
+      return true;
     } catch (error) {
       if (!isNoSpace(error)) throw error;
+      return false;
     }
   }
 }
@@ -145,19 +152,44 @@ interface HeldBytes {
   readonly position: number;
 }
 
-/** The positions of the batches of the entry at `at` whose base offsets may be wrong. */
-function suspectsOf(segment: Segment, entries: DataView, at: number, held: HeldBytes): number[] {
-  const first = entries.getUint32(at) - 1;
+/** The batches from the position `first` to the end of its page, as far as `held` has their headers. */
+function batchesOfPage(
+  segment: Segment,
+  first: number,
+  held: HeldBytes,
+): { sums: PageSums; positions: number[] } {
   const end = Math.min((pageOf(first) + 1) * pageBytes, segment.size);
   const sums = new PageSums();
   const positions: number[] = [];
   for (let position = first; position < end; ) {
     const start = position - held.position;
-    if (start + batchHeaderBytes > held.bytes.length) return [];
+    if (start + batchHeaderBytes > held.bytes.length) break;
     sums.add(held.bytes, start);
     positions.push(position);
     position += Math.max(batchHeaderBytes, batchBytes(held.bytes, start));
   }
+  return { sums, positions };
+}
+
+/** True if the first entry fits the segment, and the last one was written. Rejects with DiskError. */
+export async function isProofCurrent(segment: Segment): Promise<boolean> {
+  if (!hasOffsetProof(segment)) return false;
+  const lease = segment.context.files.lease(segment.logPath);
+  try {
+    const first = await readEntries(segment, 0, 1);
+    const last = await readEntries(segment, pageOf(segment.size - 1), 1);
+    const bytes = new Uint8Array(pageBytes + batchHeaderBytes);
+    await lease.file.read(bytes, 0);
+    const { checksums } = batchesOfPage(segment, 0, { bytes, position: 0 }).sums;
+    return entryHash(first, 0, checksums, segment) === first.getInt32(hashAt) && last.getInt32(hashAt) !== 0;
+  } finally {
+    lease.release();
+  }
+}
+
+/** The positions of the batches of the entry at `at` whose base offsets may be wrong. */
+function suspectsOf(segment: Segment, entries: DataView, at: number, held: HeldBytes): number[] {
+  const { sums, positions } = batchesOfPage(segment, entries.getUint32(at) - 1, held);
   const shift = (sums.sum - entries.getInt32(at + sumAt)) | 0;
   const weightedShift = (sums.weighted - entries.getInt32(at + weightedAt)) | 0;
   if (shift === 0 && weightedShift === 0) return [];

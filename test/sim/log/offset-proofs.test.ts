@@ -129,3 +129,57 @@ test('a proof that is damaged, short, or from before the last cleaning is not us
     assert.equal(recordCountOf((await fixture.cold(0)).parts), expected);
   }
 });
+
+test('a proof does not judge the same batch at another offset of a later leader', async () => {
+  const fixture = await withGaps();
+  claim(fixture, 0, 2);
+  const lastByteOfEpoch = 15;
+  fixture.disk.open(fixture.log.segments[0]!.logPath, 'write').writeSync([Uint8Array.of(1)], lastByteOfEpoch);
+  assert.equal(offsetAfter(await fixture.cold(0)), 49);
+});
+
+async function idleForMinute(fixture: CompactionFixture): Promise<void> {
+  assert.equal(await fixture.cleaner.run(), 0);
+  fixture.time.nowMs += 60_000;
+  assert.equal(await fixture.cleaner.run(), 0);
+}
+
+for (const state of ['missing', 'short', 'outdated'] as const)
+  test(`a proof that is ${state} is written without a cleaning`, async () => {
+    const fixture = await withGaps();
+    const outdated = fixture.disk.readFile(proofPath(fixture));
+    await fixture.append(keyed(['key 0'], 700));
+    await fixture.clean();
+    if (state === 'missing') fixture.disk.remove(proofPath(fixture));
+    else if (state === 'short') fixture.disk.open(proofPath(fixture), 'write').truncate(16);
+    else writeCheckedFile(fixture.disk, proofPath(fixture), outdated);
+    await fixture.restart();
+    await idleForMinute(fixture);
+    claim(fixture, 8, 37);
+    await assert.rejects(fixture.cold(39), CorruptLogError);
+  });
+
+test('a segment without gaps is not scanned again after a restart', async (context) => {
+  const fixture = await CompactionFixture.open();
+  for (const key of ['a', 'b', 'c']) await fixture.append(keyed([key], 20_000));
+  await fixture.clean();
+  await fixture.restart();
+  await idleForMinute(fixture);
+  await fixture.restart();
+  const { log } = fixture;
+  const { mock } = context.mock.method(log.context.files.use(log.segments[0]!.logPath), 'read');
+  await idleForMinute(fixture);
+  assert.deepEqual(
+    mock.calls.map((call) => call.arguments[0].length < 5_000),
+    [true],
+  );
+});
+
+test('a new proof does not hide a moved batch that the rest of the old one shows', async () => {
+  const fixture = await withGaps();
+  fixture.disk.open(proofPath(fixture), 'write').truncate(16);
+  claim(fixture, 1, 5);
+  await fixture.restart();
+  await idleForMinute(fixture);
+  await assert.rejects(fixture.cold(7), CorruptLogError);
+});
