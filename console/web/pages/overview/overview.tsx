@@ -51,7 +51,10 @@ const Figures = ({ overview: { brokerCount, gaps, ...all } }: OverviewProps): JS
     <Stat
       label="Topics"
       value={formatCount(userTopicCount(all))}
-      hint={partitionTotals(all.partitionCount - all.schemasPartitionCount, all.internalPartitionCount + all.schemasPartitionCount)}
+      hint={partitionTotals(
+        all.partitionCount - all.schemasPartitionCount,
+        all.internalPartitionCount + all.schemasPartitionCount,
+      )}
     />
     <Stat label="Groups" value={formatCount(all.groupCount)} />
   </Stats>
