@@ -9,8 +9,7 @@
 // Objects of a topic that the metadata does not know are only reported, because the metadata may be older than the
 // bucket.
 //
-// An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-// Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// `docs/internals/histories.md` explains invalidations and invalid objects.
 //
 // A *purge* is the final removal of a deleted topic, after which it cannot be undeleted. A *fold* reduces the partition
 // count of a topic. The `cause` of a note tells which of the two has happened.

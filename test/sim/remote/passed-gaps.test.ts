@@ -1,7 +1,8 @@
 /** A log that is rebuilt from objects starts after a gap that a deletion has left, and before a gap that is damage. */
 import assert from 'node:assert/strict';
+import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { eraseAndElect } from './election-fixture.ts';
+import { eraseAndElect, startLeaderless } from './election-fixture.ts';
 import { exported, withBucket } from './invalid-fixture.ts';
 import { loseAll, restore, takePoint } from './restore-fixture.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
@@ -84,3 +85,75 @@ scenario('a restored cluster keeps the records of its point that lie before the 
   await fixture.sleep(150_000);
   assert.deepEqual(await exported(fixture), fixture.values.slice(0, 2));
 });
+
+/** The first object has the offsets 0 and 1, and is kept because an election has lost offset 1. The next two end at 5. */
+async function beginWithKeptObject(fixture: TieredFixture): Promise<void> {
+  const { cluster, admin, bucket } = fixture;
+  await admin.set('broker', 'caudal.remote.election.wait.ms', 2_000);
+  await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
+  await takePoint(fixture);
+  bucket.refusal = 'throttled';
+  await fixture.write(1);
+  await cluster.stop(3);
+  await fixture.write(1);
+  bucket.heal();
+  await fixture.untilRemote(2);
+  assert.equal(fixture.keys.length, 1);
+  cluster.kill(2);
+  bucket.refusal = 'unavailable';
+  await startLeaderless(fixture, 3);
+  await admin.elect('unclean');
+  await fixture.untilLeads(3);
+  bucket.heal();
+  await cluster.start([2]);
+  await cluster.untilWhole();
+  await fixture.writeObjects(2, 2, 3);
+}
+
+/** The bucket refuses to delete the first object. */
+async function beginWithStuckObject(fixture: TieredFixture, count: number): Promise<void> {
+  await fixture.cluster.create(orders, [3, 2], { ...tiered, 'min.insync.replicas': '1' });
+  await fixture.writeObjects(count, 2, 3);
+  const [first] = fixture.keys;
+  fixture.bucket.onRequest = (operation, key) => {
+    if (operation === 'delete' && key === first) throw new ObjectStoreError('unavailable', 'try later');
+  };
+}
+
+const leftovers: Record<string, (fixture: TieredFixture) => Promise<void>> = {
+  'a kept object': beginWithKeptObject,
+  'the first of 3 objects': (fixture) => beginWithStuckObject(fixture, 3),
+  'the first of 11 objects': (fixture) => beginWithStuckObject(fixture, 11),
+};
+
+const rebuildsFromOldStart: typeof rebuilds = {
+  ...rebuilds,
+  'an unclean election': async (fixture) => {
+    fixture.cluster.kill(3);
+    await startLeaderless(fixture, 2);
+    await fixture.admin.client.retry(() => fixture.admin.elect('unclean'));
+    await fixture.untilLeads(2);
+    return 2;
+  },
+};
+
+for (const [leftover, prepare] of Object.entries(leftovers))
+  for (const [name, rebuild] of Object.entries(rebuildsFromOldStart))
+    scenario(
+      `${name} has no gap if a deletion has left ${leftover}, and no upload has followed`,
+      async (fixture) => {
+        const { cluster } = fixture;
+        await prepare(fixture);
+        await takePoint(fixture);
+        await cluster.stop(2);
+        const start = fixture.values.length - 2;
+        await fixture.deleteBefore(start);
+        await fixture.sleep(10_000);
+        const id = await rebuild(fixture);
+        await fixture.sleep(10_000);
+        const { logStartOffset } = cluster.log(id);
+        assert.deepEqual(cluster.broker(id).tiered!.objectManagerOf(cluster.replica(id).leader!)!.gaps, []);
+        assert.ok(logStartOffset <= start);
+        await fixture.assertWhole(id, logStartOffset);
+      },
+    );

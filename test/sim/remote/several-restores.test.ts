@@ -98,13 +98,13 @@ scenario('a cluster that takes its bucket back has no invalid record in its log'
   assert.deepEqual(await exported(fixture), ['b1']);
 });
 
-/** A restore undoes the deletion of `a0`, and takes its epochs from a trailer that lacks `a0`. The person then returns to the log without it. */
+/** A restore undoes the deletion of `a0`, because an older trailer connects it with the newest one. The person then returns to the log without it. */
 async function leaveRescuedLog(fixture: TieredFixture): Promise<number> {
   await fixture.cluster.create(orders, 1, tiered);
   const a = await save(fixture, ['a0']);
   await goTo(fixture, a);
-  await save(fixture, ['b1'], 1);
-  const shortened = await save(fixture, ['b2']);
+  await save(fixture, ['b1']);
+  const shortened = await save(fixture, ['b2'], 1);
   await goTo(fixture, a);
   assert.deepEqual(await served(fixture), ['a0', 'b1', 'b2']);
   const rescued = await save(fixture, []);
@@ -115,7 +115,7 @@ async function leaveRescuedLog(fixture: TieredFixture): Promise<number> {
 
 for (const later of [[], ['d3']])
   scenario(
-    `a point with ${later.length} later objects has its records of unknown epochs`,
+    `a point with ${later.length} later objects has its records that another history has deleted`,
     async (fixture) => {
       const rescued = await leaveRescuedLog(fixture);
       await save(fixture, later);
@@ -125,7 +125,7 @@ for (const later of [[], ['d3']])
     },
   );
 
-scenario('the restore of a topic has the records of unknown epochs', async (fixture) => {
+scenario('the restore of a topic has the records that another history has deleted', async (fixture) => {
   const point = await leaveRescuedLog(fixture);
   await restoreTopic(clientOf(fixture).cluster, { topic: orders, as: 'copy', point });
   await fixture.cluster.untilWhole();
@@ -164,8 +164,11 @@ for (const start of [3, 4, 5])
       await save(fixture, ['e5'], start);
       await save(fixture, ['e6']);
       await goTo(fixture, point);
-      assert.deepEqual(await served(fixture), ['a0', 'a1', 'c2', 'c3', 'd4', 'e5', 'e6']);
-      assert.deepEqual(await exported(fixture), ['b1', 'b2']);
+      const log = ['a0', 'a1', 'c2', 'c3', 'd4', 'e5', 'e6'];
+      // If the start has passed `d4`, no trailer proves that `e5` has followed it.
+      const end = start < 5 ? 7 : 5;
+      assert.deepEqual(await served(fixture), log.slice(0, end));
+      assert.deepEqual(await exported(fixture), ['b1', 'b2', ...log.slice(end)]);
     },
   );
 
@@ -199,7 +202,7 @@ scenario('the second restore of a point does not continue with another history',
   assert.deepEqual(await exported(fixture), ['b1', 'b2']);
 });
 
-scenario('a restore keeps the later objects whose history it cannot tell', async (fixture) => {
+scenario('a restore serves a later object whose history only an earlier trailer proves', async (fixture) => {
   const { later } = await branchTiered(fixture, ['a1']);
   const b = await save(fixture, ['b2']);
   await goTo(fixture, later);
@@ -207,9 +210,25 @@ scenario('a restore keeps the later objects whose history it cannot tell', async
   await save(fixture, ['c4'], 4);
   await goTo(fixture, b);
   await goTo(fixture, later);
-  assert.deepEqual(await served(fixture), ['a0', 'a1', 'c2', 'c3']);
-  assert.deepEqual(await exported(fixture), ['b1', 'b2', 'c4']);
+  assert.deepEqual(await served(fixture), ['a0', 'a1', 'c2', 'c3', 'c4']);
+  assert.deepEqual(await exported(fixture), ['b1', 'b2']);
 });
+
+scenario(
+  'a restore does not fill the deleted offsets of one history with the records of another',
+  async (fixture) => {
+    const { plain, later } = await branchTiered(fixture, []);
+    const b = await save(fixture, []);
+    await goTo(fixture, plain);
+    await save(fixture, ['c1', 'c2'], 2);
+    await tier(fixture);
+    await save(fixture, []);
+    await goTo(fixture, b);
+    await goTo(fixture, later);
+    assert.deepEqual(await served(fixture), ['a0', 'b1']);
+    assert.deepEqual(await exported(fixture), ['c2']);
+  },
+);
 
 scenario('a restore serves no unmarked object that contradicts the newest objects', async (fixture) => {
   const { plain, later } = await branchTiered(fixture, []);

@@ -20,18 +20,18 @@ import type { UnguardedAccess } from '../../bucket/bucket-link.ts';
 import { readPoints } from '../../bucket/invalid/invalid-objects.ts';
 import type { PointWithContent } from '../../bucket/rules/invalid-parts.ts';
 import type { InvalidatedPartition } from '../../bucket/rules/invalidation.ts';
-import { partitionPrefix } from '../../bucket/rules/object-key.ts';
 import { partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../bucket/rules/point-key.ts';
 import { writerFrom, writerRecord } from '../../bucket/rules/point-writer.ts';
 import type { Takeback } from '../../bucket/rules/restore-notes.ts';
-import { listObjects, partitionsWithObjects } from '../restore/object-listings.ts';
+import { partitionsWithObjects } from '../restore/object-listings.ts';
 import { ForeignEpochs } from '../rules/points/foreign-epochs.ts';
 import { emptyPointOf } from '../rules/points/point-content.ts';
 import { topicNamesIn } from '../rules/restore/lost-records.ts';
-import { ofOtherHistories } from '../rules/restore/other-histories.ts';
 import { isAboutCluster } from '../rules/restored-metadata.ts';
-import { edgesOf, joinedFileRanges } from '../../bucket/rules/points/file-ranges.ts';
+import { joinedFileRanges } from '../../bucket/rules/points/file-ranges.ts';
+import { notesFor } from '../../bucket/rules/history/loss-notes.ts';
+import { savedLog } from '../../bucket/rules/points/saved-log-format.ts';
 
 export interface GiveBackOrder {
   readonly ports: Pick<BrokerPorts, 'clock' | 'random' | 'timers'>;
@@ -86,36 +86,28 @@ async function invalidateOthers(
     const { topicId, index } = partition;
     const key = partitionKey(partition);
     const notes = known.get(key) ?? [];
-    const edges = edgesOf(notes);
-    const prefix = partitionPrefix(access.points.clusterId, topicId, index);
-    const { objects, highestEpoch } = await listObjects({ ...access, ports }, prefix, {
-      from: 0,
-      edges,
-      withDamaged: true,
-    });
+    const objects = await invalidations.objectRanges(partition);
     // A mirror of the other cluster may have raised its epochs by many jumps.
     const highest = Math.max(
-      highestEpoch,
+      objects.reduce((epoch, { leaderEpoch }) => Math.max(epoch, leaderEpoch), -1),
       ...(inPoints.get(key) ?? []).map(({ epochs }) => epochs.at(-1)?.epoch ?? -1),
     );
     const { firstEpoch, endEpoch } = foreignEpochs.of(partition, highest);
     endEpochs.set(topicId, (endEpochs.get(topicId) ?? new Map<number, number>()).set(index, endEpoch));
     const topic = names.get(topicId) ?? (await invalidations.topicName(topicId, listed));
     const place = { topicId, index, topic, sinceMs: ports.clock.wall() };
-    await invalidations.write({ ...place, firstEpoch, endEpoch, offset: 0 }, keepMs);
     const outdated = foreignEpochs.outdatedNotes(partition, notes);
-    const log = ownLogs.get(key);
-    if (log !== undefined) {
-      outdated.push(...foreignEpochs.disprovedNotes(log, objects, notes));
-      // The other cluster may have restored a history that this one had left, and deleted the notes of those records.
-      const isReturn = foreignEpochs.hasLeftHistory(partition);
-      const inFiles = (inAllPoints.get(key) ?? []).flatMap((one) => joinedFileRanges(one, edges));
-      const ranges = [...inFiles, ...objects];
-      const noted = notes.filter((note) => !outdated.includes(note));
-      for (const missing of ofOtherHistories(log, { ranges, noted, isReturn }))
-        await invalidations.write({ ...place, ...missing }, keepMs);
-    }
-    for (const note of outdated) await invalidations.delete(note);
+    const log = ownLogs.get(key) ?? savedLog({ topicId, index });
+    const points = inAllPoints.get(key) ?? [];
+    const { missing, disproved } = notesFor(log, {
+      objects,
+      points,
+      files: points.flatMap((one) => joinedFileRanges(one)),
+      known: notes.filter((note) => !outdated.includes(note)),
+      due: [{ firstEpoch, endEpoch, offset: 0 }],
+    });
+    outdated.push(...disproved.filter((note) => foreignEpochs.mayDisprove(log, note)));
+    await invalidations.apply({ missing, disproved: outdated }, place, 0, keepMs);
   };
   await processInParallel(
     new Map(all.map((one) => [partitionKey(one), one])).values(),

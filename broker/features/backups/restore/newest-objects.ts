@@ -4,23 +4,23 @@
 import { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import type { Invalidation } from '../../bucket/rules/invalidation.ts';
-import { decodeTrailer } from '../../bucket/rules/object-format.ts';
+import { decodeTrailer, type ObjectTrailer } from '../../bucket/rules/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
 import { markersAfter } from '../../bucket/rules/open-transactions.ts';
 import {
   coverageOf,
   extendedTo,
   type FoundPartition,
-  isOfOtherHistory,
   newerObjects,
   type PartitionListing,
   comparedOffsets,
-  entriesToSplit,
+  mayExtend,
 } from '../rules/restore/log-extension.ts';
 import { listObjects, objectsOf } from './object-listings.ts';
 import type { RestoreRun } from './restore-run.ts';
 import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 import { edgesOf } from '../../bucket/rules/points/file-ranges.ts';
+import { importCandidate, rebuiltLog } from '../../bucket/rules/history/rebuilt-log.ts';
 
 /** Yields the objects that may extend the log, newest first. Each comes with a listing in which it has its own entry. */
 async function* candidates(
@@ -36,45 +36,60 @@ async function* candidates(
   }
 }
 
+const trailerOf = (
+  { ports }: Pick<RestoreRun, 'ports'>,
+  store: PointStore,
+  object: RemoteObject,
+): Promise<ObjectTrailer | undefined> =>
+  store.download(object.key, [object.dataBytes, object.trailerBytes], (bytes) =>
+    decodeTrailer(bytes, object, ports.crc32c),
+  );
+
 /** Extends a partition up to the newest intact object of its own history. */
 async function extended(
   run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
   store: PointStore,
-  saved: SavedLog,
+  inPoint: SavedLog,
   all: PartitionListing,
 ): Promise<Omit<FoundPartition, 'highestEpoch'>> {
-  const prefix = partitionPrefix(store.clusterId, saved.topicId, saved.index);
-  for await (const { object, listing } of candidates(run, prefix, saved, all)) {
-    const trailer = await store.download(object.key, [object.dataBytes, object.trailerBytes], (bytes) =>
-      decodeTrailer(bytes, object, run.ports.crc32c),
-    );
-    if (trailer !== undefined && isOfOtherHistory(saved, object, trailer.epochs, listing)) continue;
-    // If the server ignores checksums, the leader may have stopped before it had verified its last upload.
-    if (trailer === undefined || !(await store.isIntact(object))) {
-      run.ports.logger.error('an object after the restore point is damaged', { key: object.key });
-      continue;
+  const prefix = partitionPrefix(store.clusterId, inPoint.topicId, inPoint.index);
+  let saved = inPoint;
+  let found = coverageOf(saved, inPoint, all);
+  // A longer log may share an epoch with a trailer that was passed before, so the search repeats.
+  for (let base: SavedLog | undefined; base !== saved; ) {
+    base = saved;
+    for await (const { object, listing } of candidates(run, prefix, base, all)) {
+      const trailer = await trailerOf(run, store, object);
+      const rebuilt = trailer && rebuiltLog(base, object, trailer.epochs, all.objects);
+      if (rebuilt !== undefined && !mayExtend(inPoint, object, rebuilt)) continue;
+      // If the server ignores checksums, the leader may have stopped before it had verified its last upload.
+      if (rebuilt === undefined || !(await store.isIntact(object))) {
+        if (base === inPoint)
+          run.ports.logger.error('an object after the restore point is damaged', { key: object.key });
+        continue;
+      }
+      const before = importCandidate(base.startOffset, rebuilt, all.objects, all.invalidations);
+      const isImported = before && (await trailerOf(run, store, before))?.epochs.length === 0;
+      saved = extendedTo(
+        inPoint,
+        object,
+        isImported ? { ...rebuilt, startOffset: base.startOffset } : rebuilt,
+      );
+      found = coverageOf(saved, inPoint, listing, isImported ? 0 : trailer?.epochs[0]?.startOffset);
+      break;
     }
-    const objects = [...listing.objects];
-    for (const entry of entriesToSplit(objects, trailer.epochs))
-      objects.splice(objects.indexOf(entry), 1, ...(await objectsOf(run, prefix, entry)));
-    const longer = extendedTo(saved, object, trailer.epochs, { ...listing, objects });
-    if (longer !== undefined) return coverageOf(longer, saved, listing);
   }
-  return coverageOf(saved, saved, all);
+  return found;
 }
 
 /** Adds the markers that the log lacks if it ends with an object. Point files reach up to the high watermark, and so have these markers. */
 export async function withLostMarkers(
-  { ports }: Pick<RestoreRun, 'ports'>,
+  run: Pick<RestoreRun, 'ports'>,
   store: PointStore,
   found: FoundPartition,
 ): Promise<FoundPartition> {
   const { saved, lastObject: last } = found;
-  const trailer =
-    last &&
-    (await store.download(last.key, [last.dataBytes, last.trailerBytes], (bytes) =>
-      decodeTrailer(bytes, last, ports.crc32c),
-    ));
+  const trailer = last && (await trailerOf(run, store, last));
   const lostMarkers = trailer === undefined ? [] : markersAfter(trailer, saved.endOffset);
   return { ...found, saved: { ...saved, lostMarkers } };
 }

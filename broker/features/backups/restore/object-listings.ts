@@ -4,7 +4,7 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { ListedRemoteObject } from '../../bucket/bucket-calls.ts';
 import type { InvalidatedPartition } from '../../bucket/rules/invalidation.ts';
-import { clusterPrefix, partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
+import { clusterPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
 import type { RestoreRun } from './restore-run.ts';
 import { type JoinedObject, joinObjects } from '../rules/restore/joined-objects.ts';
 import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';
@@ -43,33 +43,18 @@ export async function partitionsWithObjects(
   return found;
 }
 
-/** Resolves to -1 for a partition without objects. */
-export const highestEpochOf = (
-  run: ListingAccess,
-  clusterId: string,
-  { topicId, index }: InvalidatedPartition,
-): Promise<number> =>
-  run.retry(async () => {
-    let highest = -1;
-    for await (const page of run.calls.objects(partitionPrefix(clusterId, topicId, index), 0, 1_000))
-      for (const { leaderEpoch } of page) highest = Math.max(highest, leaderEpoch);
-    return highest;
-  });
-
 export interface ObjectSelection {
   /** The listing begins with the object that has this offset. */
   readonly from: number;
   /** The offsets with which the caller compares the objects (`joinObjects`). */
   readonly edges: readonly number[];
-  /** True to include the objects whose size differs from the size in their key. They are damaged. */
-  readonly withDamaged?: boolean;
 }
 
 /** Lists the objects below the prefix of a partition, and joins those of each page. `highestEpoch` counts damaged ones too. */
 export const listObjects = (
   run: ListingAccess & { readonly ports: Pick<RestoreRun['ports'], 'timers'> },
   prefix: string,
-  { from, edges, withDamaged = false }: ObjectSelection,
+  { from, edges }: ObjectSelection,
 ): Promise<{ objects: JoinedObject[]; highestEpoch: number }> =>
   run.retry(async () => {
     const { budget } = run.ports.timers;
@@ -77,7 +62,10 @@ export const listObjects = (
     let highestEpoch = -1;
     for await (const page of run.calls.objects(prefix, from, 1_000)) {
       for (const { leaderEpoch } of page) highestEpoch = Math.max(highestEpoch, leaderEpoch);
-      for (const entry of joinObjects(withDamaged ? page : page.filter(({ isWhole }) => isWhole), edges))
+      for (const entry of joinObjects(
+        page.filter(({ isWhole }) => isWhole),
+        edges,
+      ))
         objects.push({ ...entry, key: copyOfKey(entry.key) });
       if (budget.isSpent()) await budget.nextSlice();
     }

@@ -1,8 +1,7 @@
 // The invalid objects of a bucket with the names of their topics, for `caudal kept`, `caudal restore list` and `caudal restore export`.
 // It needs no cluster.
 //
-// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - `docs/internals/histories.md` explains invalidations and invalid objects.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';

@@ -9,9 +9,7 @@
 //                                              |--> invalid-review.ts   the controller reports them, and keeps their points
 //                                              +--> invalid-records.ts  `caudal restore export` reads them
 //
-// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
-// - A *point file* is a file of a restore point with batches that no object of tiered storage has.
+// See `docs/internals/histories.md`.
 
 import type { ListedInvalidation } from '../rules/invalidation.ts';
 import { partitionPrefix } from '../rules/object-key.ts';

@@ -5,8 +5,7 @@
 // For example, a transaction has records at 490 and 510, and commits at 520. A restore ends the log at 500, and aborts the record at 490.
 // The export has both records. The code calls those below 500 the *first records*.
 //
-// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - `docs/internals/histories.md` explains invalidations and invalid objects.
 // - A *point file* is a file of a restore point with batches that no object of tiered storage has.
 // - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
 //   aborted transactions (`broker/features/bucket/rules/object-format.ts`).

@@ -3,10 +3,7 @@
 //
 // Leaders delete the invalid objects of their partitions. The review deletes only those of partitions that a restore has left out.
 //
-// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
-// - A *point file* is a file of a restore point with batches that no object of tiered storage has.
-// - The *period* of an invalidation lasts from `sinceMs` to `untilMs`. Its length is `caudal.kept.records.ms`.
+// See `docs/internals/histories.md`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
@@ -23,12 +20,7 @@ import { logInvalid } from './invalid-log.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
 import { findInvalidObjects } from './invalid-objects.ts';
 import { type InvalidObject, type PointWithContent, withoutDestroyed } from '../rules/invalid-parts.ts';
-import {
-  planReview,
-  keysWithoutObjects,
-  lossesBeforeTakeover,
-  missedInvalidations,
-} from '../rules/review-plan.ts';
+import { planReview, keysWithoutObjects, missedInvalidations } from '../rules/review-plan.ts';
 
 export interface InvalidReviewOptions extends InheritedPointFilesOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger' | 'timers'>;
@@ -103,9 +95,7 @@ export class InvalidReview {
     const listed = await this.#options.invalidations.list();
     for (const note of await this.#inherited.missingNotes(points, listed))
       listed.push(await this.#options.invalidations.write(note, this.#keepMs));
-    const image = this.#options.metadata.image();
-    const oldestMs = ports.clock.wall() - this.#keepMs;
-    const search = missedInvalidations(points, listed, (one) => lossesBeforeTakeover(image, one, oldestMs));
+    const search = missedInvalidations(points, listed, this.#options.metadata.image());
     for (const missed of await this.#options.points.inSlices(search))
       listed.push(
         await this.#options.invalidations.write({ ...missed, sinceMs: ports.clock.wall() }, this.#keepMs),

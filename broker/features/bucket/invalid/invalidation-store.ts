@@ -1,9 +1,6 @@
 // Reads and writes the invalidations of one cluster (`broker/features/bucket/rules/invalidation.ts`). All calls reject with ObjectStoreError.
 //
-// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
-// - The key of an invalidation has the partition, the leader epochs, the first invalid offset and the period. Its
-//   content is only the name of the topic.
+// See `docs/internals/histories.md`.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
@@ -17,8 +14,11 @@ import {
   type ListedInvalidation,
   parseInvalidationKey,
   remainderOf,
+  type EpochRange,
 } from '../rules/invalidation.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
+import type { NoteChanges } from '../rules/history/loss-notes.ts';
+import { partitionPrefix } from '../rules/object-key.ts';
 
 export interface InvalidationStoreOptions {
   readonly calls: BucketCalls;
@@ -81,8 +81,33 @@ export class InvalidationStore {
     return this.#options.retry(() => this.#options.calls.deleteNote(key));
   }
 
+  /** The offsets that the objects of each leader epoch span. Damaged objects count too. */
+  objectRanges({ topicId, index }: InvalidatedPartition): Promise<EpochRange[]> {
+    const { calls, clusterId, retry } = this.#options;
+    return retry(async () => {
+      const ranges = new Map<number, EpochRange>();
+      for await (const objects of calls.objectsInSteps(partitionPrefix(clusterId, topicId, index), 0))
+        for (const { leaderEpoch, baseOffset, endOffset } of objects) {
+          const lowest = Math.min(baseOffset, ranges.get(leaderEpoch)?.baseOffset ?? Infinity);
+          ranges.set(leaderEpoch, { leaderEpoch, baseOffset: lowest, endOffset });
+        }
+      return [...ranges.values()];
+    });
+  }
+
+  /** Writes before it deletes, so that no lost record is ever without an invalidation. */
+  async apply(
+    { missing, disproved }: NoteChanges<ListedInvalidation>,
+    place: Omit<NewInvalidation, keyof Invalidation>,
+    logStart: number,
+    keepMs: number,
+  ): Promise<void> {
+    for (const note of missing) await this.write({ ...note, ...place }, keepMs);
+    for (const note of disproved) await this.#undo(note, logStart);
+  }
+
   /** Deletes an invalidation whose records are in the log again. The records below `logStart` keep their note. */
-  async undo(undone: ListedInvalidation, logStart: number): Promise<void> {
+  async #undo(undone: ListedInvalidation, logStart: number): Promise<void> {
     const remainder = remainderOf(undone, logStart);
     if (remainder !== undefined) {
       const topic = await this.topicName(undone.topicId, [undone]);

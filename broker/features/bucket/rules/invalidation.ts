@@ -8,9 +8,7 @@
 // A note whose key ends in `-REASON-end` keeps records that are still valid, but that the log start has passed or a purge has removed
 // (`removal-notes.ts`). It says nothing about the history of the log. Its `end` may lie within an object. Release 0.2.0 ignores it.
 //
-// The leader epochs of a log cannot replace the invalidations. They have no time, and the log forgets them when its start moves.
-//
-// An *object* has uploaded batches of a tiered topic. A *point file* has batches of a restore point that no object has.
+// See `docs/internals/histories.md`.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
@@ -176,34 +174,6 @@ export const historyBefore = (epoch: number, log: LogHistory): LogHistory => ({
   epochs: log.epochs.filter((start) => start.epoch < epoch),
 });
 
-export interface InvalidationsOfNewEpoch {
-  /** The records of all earlier epochs after the end of the log. */
-  readonly tail: Invalidation;
-  /**
-   * All records of the epochs between that of the last record and the new one. After an unclean election, they may lie
-   * below the end of the log, and even below its start. Undefined if there is no such epoch.
-   */
-  readonly missedEpochs: Invalidation | undefined;
-}
-
-/**
- * Returns the invalidations for the records that are lost when the leader epoch `epoch` begins at the end of `log`. If the log is empty,
- * `emptyEpoch` is that of its last leader, or -1.
- */
-export function invalidationsOfNewEpoch(
-  log: LogHistory,
-  epoch: number,
-  emptyEpoch = -1,
-): InvalidationsOfNewEpoch {
-  const isEmptied = log.startOffset >= log.endOffset && log.endOffset > 0;
-  const lastEpoch = isEmptied ? emptyEpoch : lastRecordEpoch(log);
-  const hasMissed = lastEpoch >= 0 && lastEpoch + 1 < epoch;
-  return {
-    tail: { firstEpoch: 0, endEpoch: epoch, offset: log.endOffset },
-    missedEpochs: hasMissed ? { firstEpoch: lastEpoch + 1, endEpoch: epoch, offset: 0 } : undefined,
-  };
-}
-
 /**
  * Returns the invalidation for a range that reaches beyond the start of a later epoch of the log, and undefined for
  * other ranges. Compaction can only delay the start of an epoch, so the result is right for compacted logs too.
@@ -228,6 +198,7 @@ export function unnotedInvalidations(
   noted: readonly Invalidation[],
 ): Invalidation[] {
   const isNoted = (epoch: number): boolean =>
+    epoch > 0 &&
     noted.some(({ firstEpoch, endEpoch, removed }) => !removed && firstEpoch === 0 && endEpoch === epoch);
   return losses.flatMap(({ leaderEpoch, offset }, at) => {
     // A restore uses one epoch before that of its first leader. After an election, that epoch may have a loss of its own.

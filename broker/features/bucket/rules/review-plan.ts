@@ -1,21 +1,15 @@
 // The decisions of the review of invalid objects, which the active controller makes after each restore point.
 //
-// - An *invalidation* is a note in the bucket that records have left a log. Objects and point files with those records are *invalid*.
-//   They are kept for a *period*, from `sinceMs` to `untilMs`.
-// - A *point file* belongs to a restore point, and has batches that no object of tiered storage has.
+// See `docs/internals/histories.md#keep-the-other-records`.
 
 import {
-  affects,
   invalidationOf,
   lowestInvalidations,
   type ListedInvalidation,
   overlapInvalidation,
   type Invalidation,
   type InvalidatedPartition,
-  unnotedInvalidations,
 } from './invalidation.ts';
-import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
-import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { bucketLimits } from '../../../limits.ts';
@@ -24,6 +18,7 @@ import { partitionKey, imageOf } from './point-format.ts';
 import type { ListedPoint } from './point-key.ts';
 import { edgesOf, joinedFileRanges } from './points/file-ranges.ts';
 import type { Steps } from '../../../../common/protocol/steps/steps.ts';
+import { notesFor } from './history/loss-notes.ts';
 
 export interface ReviewPlan {
   /** No period keeps any record of these any more. */
@@ -75,27 +70,20 @@ export function keysWithoutObjects(
   );
 }
 
-/** The losses of elections between `afterMs` and the last change of the owner. The former owner may have deleted their invalidations. */
-export function lossesBeforeTakeover(
-  image: MetadataImage,
-  { topicId, index }: InvalidatedPartition,
-  afterMs: number,
-): PossibleLoss[] {
-  const losses = storedTopic(image.topics, topicId)?.partitions[index]?.losses ?? [];
-  return losses.filter(
-    ({ offset, atMs }) => offset < 0 && afterMs < atMs && atMs < restoreStateOf(image).ownerSinceMs,
-  );
+/** The first leader epoch after the last unclean election of a partition, or -1. */
+function lastElectionEpoch({ topics }: MetadataImage, { topicId, index }: InvalidatedPartition): number {
+  const { losses } = storedTopic(topics, topicId)?.partitions[index] ?? {};
+  return losses?.findLast(({ offset }) => offset < 0)?.leaderEpoch ?? -1;
 }
 
 /**
- * Returns the missing invalidations for point files that the newest point contradicts. A leader may have stopped before it could write
- * them. A point contradicts a file if a later leader epoch of its log begins before the records of the file end.
- * If the start of the log has passed the file, only `lossesOf` tells that its records may be lost.
+ * Returns the missing invalidations of point files. After an election, they cover all that the newest point does not prove.
+ * Otherwise they cover only the files that it contradicts. `present` is the metadata of the cluster.
  */
 export function* missedInvalidations(
   points: readonly PointWithContent[],
   listed: readonly ListedInvalidation[],
-  lossesOf: (partition: InvalidatedPartition) => readonly PossibleLoss[],
+  present: MetadataImage,
 ): Steps<MissedInvalidation[]> {
   const newest = points.at(-1)!.point;
   const invalidationsByPartition = Map.groupBy(listed, partitionKey);
@@ -108,13 +96,16 @@ export function* missedInvalidations(
   // A partition with an older time was not saved in the newest point, and only repeats an earlier one.
   for (const saved of newest.partitions.filter(({ timeMs }) => timeMs === newest.timeMs)) {
     const known = invalidationsByPartition.get(partitionKey(saved)) ?? [];
-    const ofLosses = unnotedInvalidations(lossesOf(saved), saved, known);
-    const missing = (olderByPartition.get(partitionKey(saved)) ?? [])
-      .flatMap((older) => joinedFileRanges(older, edgesOf([...known, ...ofLosses])))
+    const older = olderByPartition.get(partitionKey(saved)) ?? [];
+    const ranges = older.flatMap((one) => joinedFileRanges(one, edgesOf(known)));
+    const lossEpoch = lastElectionEpoch(present, saved);
+    // Two reviews judge each election, because the first one may fail.
+    const isNew = older.slice(-2).some(({ epochs }) => (epochs.at(-1)?.epoch ?? -1) < lossEpoch);
+    const files = ranges.filter(({ leaderEpoch }) => isNew && leaderEpoch < lossEpoch);
+    const due = ranges
       .filter((range) => invalidationOf(range, known) === undefined)
-      .flatMap(
-        (range) => ofLosses.find((one) => affects(one, range)) ?? overlapInvalidation(range, saved) ?? [],
-      );
+      .flatMap((range) => overlapInvalidation(range, saved) ?? []);
+    const missing = isNew ? notesFor(saved, { objects: [], files, points: older, known, due }).missing : due;
     for (const invalidation of lowestInvalidations(missing)) {
       const { topicId, index } = saved;
       image ??= imageOf(newest.metadata);

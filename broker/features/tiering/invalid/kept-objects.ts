@@ -1,8 +1,7 @@
 // Gives `../rules/keeping-judge.ts` the facts of one listing, and writes the invalidations that it finds missing. So a leader keeps the
 // objects with records that its log has lost.
 //
-// An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log. Objects with those
-// records are *invalid*, and are kept for a period, so that they can be exported.
+// See `docs/internals/histories.md`.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
@@ -56,7 +55,8 @@ export class KeptObjects {
 
   /** True if invalidations are missing or undone, until `correctInvalidations` has succeeded. */
   get hasWrongInvalidations(): boolean {
-    return this.#judge.hasCorrections;
+    const { missing, disproved } = this.#judge.corrections;
+    return missing.length + disproved.length > 0;
   }
 
   get #time(): KeepingTime {
@@ -128,14 +128,9 @@ export class KeptObjects {
     const { invalidations, config } = this.#context;
     const { topicId, partition: index } = this.#leader.stored.log;
     const keepMs = config().caudalKeptRecordsMs;
-    const judge = this.#judge;
-    for (const invalidation of judge.missing)
-      await invalidations.write({ ...invalidation, topicId, index, topic, sinceMs: judge.beganMs }, keepMs);
-    judge.onMissingWritten();
-    const { undone } = judge;
-    for (const invalidation of undone.invalidations)
-      await invalidations.undo(invalidation, undone.logStartOffset);
-    judge.onUndoneDeleted();
+    const { corrections, beganMs: sinceMs, logStartOffset } = this.#judge;
+    await invalidations.apply(corrections, { topicId, index, topic, sinceMs }, logStartOffset, keepMs);
+    this.#judge.onCorrected();
   }
 
   log(topic: string): void {

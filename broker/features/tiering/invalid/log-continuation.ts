@@ -1,13 +1,9 @@
 // Compares the log of a replica with the objects of its partition. Objects have only committed records. So a replica that lacks the newest
 // object must continue after it, or an unclean election would give up records that the bucket still has.
 //
-// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
-// - A *run* of objects is a range of offsets that valid objects cover without a gap (`broker/features/bucket/rules/object-runs.ts`).
-// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
-//
 // For example, the log ends at 300, and objects have the offsets 0 to 499. The replica empties its disk and continues at 500.
+//
+// See `docs/internals/histories.md#rebuild-a-log`.
 
 import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
@@ -20,13 +16,7 @@ import {
 } from '../../bucket/rules/invalidation.ts';
 import { decodeTrailer, type ObjectTrailer } from '../../bucket/rules/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
-import {
-  type GapEdge,
-  gapEdges,
-  runsOf,
-  startAfterInvalid,
-  wasPassed,
-} from '../../bucket/rules/object-runs.ts';
+import { type GapEdge, gapEdges, runsOf, wasPassed } from '../../bucket/rules/object-runs.ts';
 import { type LostMarker, markersAfter } from '../../bucket/rules/open-transactions.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BucketCalls } from '../../bucket/bucket-calls.ts';
@@ -36,6 +26,7 @@ import { listingLimits } from '../../bucket/rules/listing-limits.ts';
 import { type ObjectChain, ObjectDigest } from '../rules/object-digest.ts';
 import type { ObjectUploads } from '../upload/object-uploads.ts';
 import type { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
+import { epochsFrom, importCandidate, rebuiltLog } from '../../bucket/rules/history/rebuilt-log.ts';
 
 export interface ContinuationContext {
   readonly ports: Pick<BrokerPorts, 'crc32c' | 'logger'>;
@@ -182,13 +173,14 @@ export async function findContinuation(
     if (!lacks(log, object, end)) return undefined;
     const trailer = await trailerOfIntact(context, object);
     if (trailer === undefined) continue;
-    const epochs = trailer.epochs.filter(({ startOffset }) => startOffset < end);
-    const history = [...epochs, { epoch: endEpoch as LeaderEpoch, startOffset: end as Offset }];
-    // A trailer lacks the oldest leader epochs, so an old invalid object could look valid. `startAfterInvalid` returns
-    // the first offset at which that cannot happen.
-    const start = Math.max(log.logStartOffset, startAfterInvalid(objects, history, invalidations));
+    const inTrailer = trailer.epochs.filter(({ startOffset }) => startOffset < end);
+    const rebuilt = rebuiltLog(historyOfLog(log), object, inTrailer, objects);
+    const before = importCandidate(log.logStartOffset, rebuilt, objects, invalidations);
+    const isImported = before && (await trailerOfIntact(context, before.last))?.epochs.length === 0;
+    const start = isImported ? log.logStartOffset : rebuilt.startOffset;
+    const history = [...rebuilt.epochs, { epoch: endEpoch as LeaderEpoch, startOffset: end as Offset }];
     const edges = gapEdges(objects, history, { from: start, end });
-    const passed = await lastPassedGap(context, edges, epochs, invalidations);
+    const passed = await lastPassedGap(context, edges, inTrailer, invalidations);
     // The log will start at the first run, because the former leader has deleted the objects before it.
     const runs = runsOf(objects, history, passed ?? start);
     if (runs.length === 0) continue;
@@ -201,6 +193,7 @@ export async function findContinuation(
       );
     if (hasLastCopy) return undefined;
     const lostMarkers = end === object.endOffset ? markersAfter(trailer, end) : [];
+    const epochs = epochsFrom(runs[0]!.from, rebuilt.epochs);
     return { startOffset: runs[0]!.from as Offset, endOffset: end as Offset, epochs, lostMarkers };
   }
   return digest.isCut ? findContinuation(context, continued, 8 * newestMax) : undefined;

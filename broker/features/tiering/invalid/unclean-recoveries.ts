@@ -6,12 +6,12 @@
 // records that are still in the bucket. With an open transaction, it waits beyond that limit.
 // The metadata marks the partition as recovering until its leader serves, so a crash repeats the steps.
 //
-// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - A log is *continued* if it was emptied and restarted at the end of the objects. Only the next checkpoint of the
 //   disk stores that new position.
 // - A cluster is *superseded* if the bucket has a restore point that its metadata does not know, for example because
 //   another cluster was restored from it. It must then change no object.
+//
+// See `docs/internals/histories.md`.
 
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -19,7 +19,7 @@ import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../../core/metadata/feature-records/fold.ts';
 import { isWritable } from '../../../core/metadata/feature-records/topic-mirror.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
-import { historyBefore, isUndone, type LogHistory } from '../../bucket/rules/invalidation.ts';
+import { historyBefore, type LogHistory } from '../../bucket/rules/invalidation.ts';
 import { type LostMarker, markerBatches } from '../../bucket/rules/open-transactions.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BrokerPorts } from '../../../ports.ts';
@@ -38,6 +38,7 @@ import {
 } from './log-continuation.ts';
 import { assert } from '../../../../common/base/assert.ts';
 import { type ElectionPhase, electionWait, invalidationsOfElection } from '../rules/unclean-election.ts';
+import { notesFor } from '../../bucket/rules/history/loss-notes.ts';
 
 export interface UncleanRecoveriesOptions extends ContinuationContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
@@ -314,14 +315,18 @@ export class UncleanRecoveries {
     };
     const { losses = [] } = topic.image.partitions[replica.partition] ?? {};
     const due = invalidationsOfElection(history, epoch, losses);
+    const log = { ...history, epochs: [...history.epochs, { epoch, startOffset: history.endOffset }] };
     this.#unwrittenInvalidations.add(recovery);
     for (let failures = 0; !calls.isClosed && ownership.problem?.reason !== 'superseded'; failures++) {
       try {
-        for (const invalidation of due)
-          await invalidations.write({ ...invalidation, ...place }, config().caudalKeptRecordsMs);
-        for (const invalidation of await invalidations.list(topic.id, replica.partition))
-          if (invalidation.endEpoch < epoch && isUndone(invalidation, history))
-            await invalidations.undo(invalidation, history.startOffset);
+        const objects = await invalidations.objectRanges(place);
+        const listed = await invalidations.list(topic.id, replica.partition);
+        const changes = notesFor(log, {
+          objects,
+          due,
+          known: listed.filter(({ endEpoch }) => endEpoch < epoch),
+        });
+        await invalidations.apply(changes, place, log.startOffset, config().caudalKeptRecordsMs);
         break;
       } catch (error) {
         if (!(error instanceof ObjectStoreError)) throw error;

@@ -2,8 +2,6 @@
 // is kept for the period of its invalidation. If the leader epochs of the log contradict an object that has no
 // invalidation, the leader writes one, and the period begins then. It does the same for a loss in the metadata that has none.
 //
-// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
 // - A *listing* is one pass of the leader over the objects of its partition, page by page
 //   (`../upload/object-survey.ts`).
 // - `history` has the leader epochs of the log with their start offsets. It *contradicts* an object if the log has
@@ -11,6 +9,8 @@
 //
 // `judge` finds the objects with records that the log has lost. `sift` then checks the *garbage*, the objects that the listing has
 // chosen for deletion. An invalidation is *undone* if a later election or restore has brought its records back.
+//
+// See `docs/internals/histories.md#keep-the-other-records`.
 
 import type { KeepingRule } from '../../bucket/rules/inheritance.ts';
 import {
@@ -36,6 +36,7 @@ import type { DestroyingReason } from '../../../core/removal/reasons.ts';
 import { hasUsedRetention } from '../../../core/removal/source-start.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import { removalNotes } from '../../bucket/rules/removal-notes.ts';
+import { type NoteChanges, notesFor } from '../../bucket/rules/history/loss-notes.ts';
 
 /** The wall-clock time, and the present length of a period. */
 export interface KeepingTime {
@@ -96,8 +97,8 @@ export class KeepingJudge {
   #removalNotes: Invalidation[] = [];
   /** The invalidations in the bucket whose records are in the log again. */
   #undoneInvalidations: ListedInvalidation[] = [];
-  /** The log start at the time when they were found. */
-  #undoneAtStart = 0;
+  /** The log at the time when they were found. */
+  #log: LogHistory = { startOffset: 0, endOffset: 0, epochs: [] };
 
   constructor(leaderEpoch: number, losses: readonly PossibleLoss[], time: KeepingTime) {
     this.#leaderEpoch = leaderEpoch;
@@ -122,27 +123,20 @@ export class KeepingJudge {
     return this.#losses.length > 0;
   }
 
-  /** True while `missing` or `undone` has an invalidation. */
-  get hasCorrections(): boolean {
-    return (
-      this.#missingInvalidations.length + this.#removalNotes.length + this.#undoneInvalidations.length > 0
-    );
+  get logStartOffset(): number {
+    return this.#log.startOffset;
   }
 
-  get missing(): Invalidation[] {
-    return [...lowestInvalidations(this.#missingInvalidations), ...this.#removalNotes];
+  /** The invalidations of losses come last, because they say that the others are written. */
+  get corrections(): NoteChanges<ListedInvalidation> {
+    const missing = [...this.#removalNotes, ...this.#missingInvalidations, ...this.#ofLosses];
+    return { missing, disproved: this.#undoneInvalidations };
   }
 
-  onMissingWritten(): void {
+  onCorrected(): void {
     this.#missingInvalidations = [];
     this.#removalNotes = [];
-  }
-
-  get undone(): { readonly invalidations: readonly ListedInvalidation[]; readonly logStartOffset: number } {
-    return { invalidations: this.#undoneInvalidations, logStartOffset: this.#undoneAtStart };
-  }
-
-  onUndoneDeleted(): void {
+    this.#ofLosses = [];
     this.#undoneInvalidations = [];
   }
 
@@ -173,21 +167,25 @@ export class KeepingJudge {
     this.#invalidations = invalidations.flatMap((one) =>
       this.#undoneInvalidations.includes(one) ? (remainderOf(one, present.startOffset) ?? []) : one,
     );
-    this.#undoneAtStart = present.startOffset;
-    const ofListing = { epochs: history, startOffset: present.startOffset };
-    this.#ofLosses = unnotedInvalidations(this.#losses, ofListing, this.#invalidations);
-    this.#missingInvalidations.push(...this.#ofLosses);
+    this.#log = { ...present, epochs: history };
+    this.#ofLosses = unnotedInvalidations(this.#losses, this.#log, this.#invalidations);
+  }
+
+  /** The invalidation of an object from before a loss that nobody has noted. */
+  #ofUnnotedLoss(object: RemoteObject): Invalidation | undefined {
+    if (!this.#ofLosses.some(({ endEpoch }) => object.leaderEpoch < endEpoch)) return undefined;
+    const { missing } = notesFor(this.#log, { objects: [object], known: [], due: this.#ofLosses });
+    return missing.find((one) => affects(one, object));
   }
 
   /** Returns true if the object must stay. Call it once for each object. */
   judge(object: RemoteObject, history: readonly EpochStart[], time: KeepingTime): boolean {
     // `noted` is an invalidation that the bucket has. `demanded` is one that follows from the leader epochs of the log.
     const noted = invalidationOf(object, this.#invalidations ?? []);
-    const demanded =
-      invalidationByHistory(object, history) ?? this.#ofLosses.find((one) => affects(one, object));
+    const demanded = invalidationByHistory(object, history) ?? this.#ofUnnotedLoss(object);
     const invalidation = noted ?? demanded;
     if (invalidation === undefined || !keeps(invalidation, object)) return false;
-    if (noted === undefined)
+    if (noted === undefined && !this.#ofLosses.includes(invalidation))
       this.#missingInvalidations = lowestInvalidations([...this.#missingInvalidations, invalidation]);
     const sinceMs = noted?.sinceMs ?? this.beganMs;
     if (noted !== undefined && isOver(sinceMs, time)) return false;

@@ -69,9 +69,22 @@ test('an object that the log contradicts gets an invalidation, whose period begi
   judge.onInvalidations([], { epochs: history, startOffset: 10, endOffset: 40 }, history);
   assert.equal(judge.judge(valid, history, time), false);
   assert.equal(judge.judge(invalid, history, time), true);
-  assert.deepEqual(judge.missing, [{ firstEpoch: 1, endEpoch: 2, offset: 20 }]);
+  assert.deepEqual(judge.corrections.missing, [{ firstEpoch: 1, endEpoch: 2, offset: 20 }]);
   assert.equal(judge.keptSinceMs(29), 1_000);
   assert.equal(judge.keptSinceMs(30), Infinity);
+});
+
+test('a leader that finds a loss without its invalidation keeps the epochs that its log has forgotten', () => {
+  const time = { now: 1_000, keepMs: 500 };
+  const epochs = [{ epoch: 1, startOffset: 10 }, history[1]] as EpochStart[];
+  const judge = new KeepingJudge(2, [{ leaderEpoch: 2, offset: -1, atMs: 900 }], time);
+  judge.onInvalidations([], { epochs, startOffset: 10, endOffset: 40 }, epochs);
+  assert.equal(judge.judge(objectOf(0, 5, 0), epochs, time), true);
+  assert.equal(judge.judge(passed, epochs, time), false);
+  assert.deepEqual(judge.corrections.missing, [
+    { firstEpoch: 0, endEpoch: 1, offset: 0 },
+    { firstEpoch: 0, endEpoch: 2, offset: 20 },
+  ]);
 });
 
 test('only stable records are dropped, and only if the objects have all of them from the local start on', () => {

@@ -1,17 +1,12 @@
 // The rules for a replica that an unclean election has chosen: the limit of its wait for the bucket, and the invalidations that it writes.
 //
-// An *invalidation* is a note in the bucket that records have left a log. Objects with those records are kept for a period.
-//
 // For example, the elected log ends at 300 in epoch 4, and the new epoch is 7. All epochs below 7 become invalid from 300 on. The
 // epochs 5 and 6, which this log has missed, become invalid at all offsets.
 
-import {
-  invalidationsOfNewEpoch,
-  type LogHistory,
-  type Invalidation,
-} from '../../bucket/rules/invalidation.ts';
+import type { LogHistory, Invalidation } from '../../bucket/rules/invalidation.ts';
 import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import { invalidationsOfNewEpoch } from '../../bucket/rules/history/loss-notes.ts';
 
 export type ElectionPhase =
   /** The objects may have records, or outcomes of transactions, that the log lacks. */
@@ -51,12 +46,8 @@ export function invalidationsOfElection(
   epoch: number,
   losses: readonly PossibleLoss[],
 ): Invalidation[] {
-  // `tail` invalidates the records after the end of this log. `missedEpochs` invalidates the records of leader epochs
-  // that this log has missed, also below its end.
   // An emptied log has no last record. Only a leader after a loss can have written other records below its end.
   const lastEpoch = history.epochs.at(-1)?.epoch ?? -1;
   const firstMissed = losses.find(({ leaderEpoch }) => leaderEpoch > lastEpoch)?.leaderEpoch ?? epoch;
-  const { tail, missedEpochs } = invalidationsOfNewEpoch(history, epoch, firstMissed - 1);
-  // `tail` comes last, because a later leader takes it as the proof that this loss has its invalidations.
-  return [missedEpochs, tail].filter((one) => one !== undefined);
+  return invalidationsOfNewEpoch(history, epoch, firstMissed - 1);
 }

@@ -13,8 +13,7 @@
 //
 // - The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
 //   (`broker/features/bucket/rules/object-summary.ts`).
-// - An *invalidation* is a note in the bucket that an unclean election or a restore has removed records from a log.
-//   Objects with those records are *invalid*, and are kept for a period, so that they can be exported.
+// - `docs/internals/histories.md` explains invalidations and invalid objects.
 // - The *local start* is the first offset on this disk. *Stable* records are those below the last stable offset.
 // - The *garbage* of a listing are the objects that may be deleted.
 
@@ -77,6 +76,10 @@ export class LeaderObjectManager {
 
   get damagedFrom(): number {
     return this.#objects.damagedFrom;
+  }
+
+  get deletedBelow(): number {
+    return this.#objects.deletedBelow;
   }
 
   get uploaded(): ValidOffsets | undefined {

@@ -14,7 +14,6 @@ import { generationOf, leaderEpochJump } from '../../../core/metadata/feature-re
 import { type ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
 import { isTiered } from '../rules/tiering-rules.ts';
 import { type ValidOffsets, validOffsets } from '../../bucket/rules/valid-offsets.ts';
-import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { KeptObjects } from '../invalid/kept-objects.ts';
 import { hasOtherRecords } from './object-match.ts';
 import { assertDeletable, mayDeleteInvalid, ObjectSurveyor, type SurveyOrder } from './object-survey.ts';
@@ -25,14 +24,15 @@ import { type EndsResult, type ListingKind, ListingSchedule } from '../rules/lis
 import type { ObjectSurvey } from '../rules/object-sorter.ts';
 import { listingLimits } from '../../bucket/rules/listing-limits.ts';
 import type { ManagedPartition, ObjectManagerContext } from './managed-partition.ts';
+import type { Offset } from '../../../../common/base/brand.ts';
+import { wasPassed } from '../../bucket/rules/object-runs.ts';
+import { GarbageDeletion, type ListedGarbage } from './garbage-deletion.ts';
 
 /** The knowledge of a leader about its objects. */
 type KnownObjects =
   | { readonly kind: 'unlisted' }
   /** `guest`: this cluster could not write at the listing. That may have shown objects of another owner, which are gone by now. */
   | { readonly kind: 'own' | 'guest'; readonly summary: ObjectSummary; readonly damagedFrom: number };
-
-const deletionsInFlight = 4;
 
 /** The methods that make requests must run one at a time. They reject with ObjectStoreError. */
 export class ObjectInventory {
@@ -42,7 +42,10 @@ export class ObjectInventory {
   readonly #deletionDelay = new DeletionDelay();
   #known: KnownObjects = { kind: 'unlisted' };
   /** The objects that the last listing has chosen for deletion. */
-  #garbage: Garbage[] = [];
+  #garbage: ListedGarbage = { objects: [], confirmedStart: 0, hasKept: false };
+  readonly #deletion: GarbageDeletion;
+  /** After an unclean election: the end of the last gap that a deletion has left, or 0. */
+  deletedBelow = 0;
   /** The invalid objects that the last listing has found, and that must stay. */
   #kept: KeptObjects | undefined;
   /** The key of the last object that was verified, which needs no second read. */
@@ -65,6 +68,7 @@ export class ObjectInventory {
   constructor(context: ObjectManagerContext, place: ManagedPartition) {
     this.#context = context;
     this.place = place;
+    this.#deletion = new GarbageDeletion(context, place);
   }
 
   get #now(): number {
@@ -117,7 +121,7 @@ export class ObjectInventory {
   }
 
   get hasGarbage(): boolean {
-    return this.#garbage.length > 0;
+    return this.#garbage.objects.length > 0;
   }
 
   get hasWrongInvalidations(): boolean {
@@ -213,6 +217,7 @@ export class ObjectInventory {
     if (!(await this.#isVerified(survey))) return this.listAll(afterPage);
     const isFirst = this.#known.kind === 'unlisted';
     if (isFirst) await this.#requireOwn(survey);
+    if (leader.isUnclean) this.deletedBelow = await this.#missedDeletion(survey);
     if (this.hasEnded) return;
     const { summary, firstEnd, hasInvalid } = survey;
     if (survey.newest?.key !== this.newest?.key) this.newest = survey.newest;
@@ -240,6 +245,23 @@ export class ObjectInventory {
         ...this.gaps[0],
       });
     await damages.recheck(survey.suspects, (object) => this.#context.uploads.isIntact(object));
+  }
+
+  async #missedDeletion({ summary }: ObjectSurvey): Promise<number> {
+    const { log } = this.place.leader.stored;
+    const gaps = summary
+      .gaps(log.logStartOffset, log.localStartOffset)
+      .filter(({ from }) => from > log.logStartOffset);
+    const notes = gaps.length === 0 ? [] : await this.#context.invalidations.list(log.topicId, log.partition);
+    const isDeleted = ({ from: offset }: ValidOffsets): boolean => {
+      const leaderEpoch = log.epochs.epochFor((offset - 1) as Offset) ?? 0;
+      return wasPassed(
+        { object: { leaderEpoch, baseOffset: offset - 1, endOffset: offset }, offset },
+        0,
+        notes,
+      );
+    };
+    return gaps.findLast(isDeleted)?.end ?? 0;
   }
 
   /** Finds the garbage below the start, and splits the oldest spans. It adds no offset to the summary. */
@@ -301,7 +323,8 @@ export class ObjectInventory {
     clearedSinceMs: number,
   ): EndsResult {
     const { topic } = this.place;
-    this.#garbage = kept.sift(garbage, this.summary!, this.#context.metadata.image(), topic);
+    const objects = kept.sift(garbage, this.summary!, this.#context.metadata.image(), topic);
+    this.#garbage = { objects, confirmedStart, hasKept: kept.count > 0 || clearedSinceMs < Infinity };
     if (kept.count > (this.#kept?.count ?? 0)) kept.log(topic.name);
     this.#kept = kept;
     this.#objectCount = this.summary!.objects;
@@ -356,7 +379,7 @@ export class ObjectInventory {
         await calls.delete(object.key, reason);
       });
     try {
-      await processInParallel(this.#garbage.splice(0), () => deletionsInFlight, remove);
+      await this.#deletion.run(this.#garbage, remove);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
       this.#cleared = undefined;
@@ -367,7 +390,7 @@ export class ObjectInventory {
 
   /** Frees the memory of garbage that cannot be deleted now. A later listing finds it again. */
   skipGarbage(): void {
-    if (this.#garbage.splice(0).length > 0) this.#onSkippedDeletion();
+    if (this.#garbage.objects.splice(0).length > 0) this.#onSkippedDeletion();
   }
 
   #onSkippedDeletion(): void {

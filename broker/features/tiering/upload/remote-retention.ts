@@ -103,5 +103,7 @@ export function remoteRetention(
   // A log whose checkpoint was lost starts at 0. Its leader epochs still begin at the real start.
   const [gap] = gaps;
   const isDeleted = ownsObjects && gap?.from === 0 && gap.end <= (log.epochs.starts[0]?.startOffset ?? 0);
-  return { segments, abandonedBelow: Math.min(isDeleted ? gap.end : (first?.end ?? 0), manager.damagedFrom) };
+  const firstEnd = isDeleted ? gap.end : (first?.end ?? 0);
+  const deletedBelow = Math.max(firstEnd, ownsObjects ? manager.deletedBelow : 0);
+  return { segments, abandonedBelow: Math.min(deletedBelow, manager.damagedFrom) };
 }

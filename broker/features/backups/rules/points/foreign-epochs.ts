@@ -15,14 +15,12 @@ import {
 import type { MetadataImage } from '../../../../core/metadata/image.ts';
 import { storedTopic } from '../../../../core/metadata/topics.ts';
 import type {
-  EpochRange,
   InvalidatedPartition,
   Invalidation,
   ListedInvalidation,
   LogHistory,
 } from '../../../bucket/rules/invalidation.ts';
 import { type ListedPoint, ownerOfPoint, pointId } from '../../../bucket/rules/point-key.ts';
-import { disprovedBy, endsWithin } from '../restore/other-histories.ts';
 
 /**
  * True if the bucket has a point of this owner that its metadata does not know, as after a start from old snapshots of the disks. The
@@ -62,20 +60,10 @@ export class ForeignEpochs {
     return notes.filter(({ endEpoch }) => endEpoch > this.#firstEpoch(partition));
   }
 
-  /** The notes of single epochs that mark records of this cluster. `log` is from its last point, so a later election may have lost them. */
-  disprovedNotes(
-    log: InvalidatedPartition & LogHistory,
-    objects: readonly EpochRange[],
-    notes: readonly ListedInvalidation[],
-  ): ListedInvalidation[] {
-    if (this.#ownEpoch(log) === undefined) return [];
-    const isCurrent = this.#lastLossEpoch(log) <= (log.epochs.at(-1)?.epoch ?? -1);
-    return disprovedBy(log, objects, notes).filter((note) => isCurrent || endsWithin(note, log));
-  }
-
-  /** True if a restore or an election may have removed records from the partition. */
-  hasLeftHistory(partition: InvalidatedPartition): boolean {
-    return generationOf(this.#image) > 0 || this.#lastLossEpoch(partition) >= 0;
+  /** `log` is from the last point of this cluster, so it says nothing about the notes of a later election. */
+  mayDisprove(log: InvalidatedPartition & LogHistory, { endEpoch, removed }: Invalidation): boolean {
+    if (this.#ownEpoch(log) === undefined || removed !== undefined) return false;
+    return Math.min(this.#lastLossEpoch(log), endEpoch) <= (log.epochs.at(-1)?.epoch ?? -1);
   }
 
   #lastLossEpoch({ topicId, index }: InvalidatedPartition): number {

@@ -7,18 +7,12 @@ import { savedPartitionFile } from '../../../../../common/protocol/generated/rec
 import { seedCount } from '../../../../../test/support/length.ts';
 import type { EpochRange, Invalidation } from '../../../bucket/rules/invalidation.ts';
 import type { RemoteObject } from '../../../bucket/rules/object-key.ts';
-import { edgesOf, joinedFileRanges, rangesOfFile } from '../../../bucket/rules/points/file-ranges.ts';
+import { joinedFileRanges, rangesOfFile } from '../../../bucket/rules/points/file-ranges.ts';
 import { type SavedLog, savedLog } from '../../../bucket/rules/points/saved-log-format.ts';
 import { joinObjects } from './joined-objects.ts';
-import {
-  comparedOffsets,
-  coverageOf,
-  extendedTo,
-  isOfOtherHistory,
-  newerObjects,
-  entriesToSplit,
-} from './log-extension.ts';
-import { disprovedBy, ofOtherHistories } from './other-histories.ts';
+import { comparedOffsets, coverageOf, extendedTo, newerObjects } from './log-extension.ts';
+import { notesFor } from '../../../bucket/rules/history/loss-notes.ts';
+import { rebuiltLog } from '../../../bucket/rules/history/rebuilt-log.ts';
 
 interface DrawnBucket {
   readonly objects: RemoteObject[];
@@ -73,15 +67,9 @@ function drawPoint(prng: Prng, logs: readonly SavedLog[]): SavedLog {
   return partOf(prng, log, 1 + prng.below(log.endOffset));
 }
 
-const isPartOf = ({ leaderEpoch, endOffset }: EpochRange, entry: EpochRange): boolean =>
-  leaderEpoch === entry.leaderEpoch && entry.baseOffset < endOffset && endOffset <= entry.endOffset;
-
-/** Its history needs `entriesToSplit`, which is rare. */
-const firstSeed = 12_635;
-
 test('joined objects extend and cover a log like single ones', () => {
   let joinedCount = 0;
-  for (let seed = firstSeed; seed < firstSeed + seedCount(2_000); seed++) {
+  for (let seed = 1; seed <= seedCount(2_000); seed++) {
     const prng = new Prng(seed);
     const { objects, logs, notes: invalidations } = drawBucket(prng);
     const saved = drawPoint(prng, logs);
@@ -90,13 +78,11 @@ test('joined objects extend and cover a log like single ones', () => {
     const inTrailer = (newest ? partOf(prng, ofLeader!, newest.endOffset).epochs : []) as EpochStart[];
     const resultOf = (entries: readonly RemoteObject[]): unknown => {
       const listing = { objects: entries, invalidations };
-      const isOwn = newest !== undefined && !isOfOtherHistory(saved, newest, inTrailer, listing);
-      const toSplit = entriesToSplit(entries, inTrailer);
-      const split = entries.flatMap((entry) =>
-        toSplit.includes(entry) ? objects.filter((one) => isPartOf(one, entry)) : entry,
-      );
-      const longer = isOwn ? extendedTo(saved, newest, inTrailer, { ...listing, objects: split }) : undefined;
-      return [newerObjects(saved, listing)[0], coverageOf(longer ?? saved, saved, listing)];
+      const longer = newest && extendedTo(saved, newest, rebuiltLog(saved, newest, inTrailer, entries));
+      return [
+        newerObjects(saved, listing)[0],
+        coverageOf(longer ?? saved, saved, listing, inTrailer[0]?.startOffset),
+      ];
     };
     const joined = joinObjects(objects, comparedOffsets(saved, invalidations));
     joinedCount += objects.length - joined.length;
@@ -110,18 +96,17 @@ test('joined objects and files need the same invalidations as single ones', () =
     const prng = new Prng(seed);
     const { objects, logs, notes: noted } = drawBucket(prng);
     const log = drawPoint(prng, logs);
-    const isReturn = prng.chance(0.3);
-    const resultOf = (ranges: readonly EpochRange[]): unknown => [
-      new Set(ofOtherHistories(log, { ranges, noted, isReturn })),
-      disprovedBy(log, ranges, noted),
-    ];
-    assert.deepEqual(resultOf(joinObjects(objects, edgesOf(noted))), resultOf(objects), `seed ${seed}`);
+    const resultOf = (ranges: readonly EpochRange[]): unknown => {
+      const { missing, disproved } = notesFor(log, { objects: ranges, known: noted });
+      return [new Set(missing), disproved];
+    };
+    assert.deepEqual(resultOf(joinObjects(objects, [])), resultOf(objects), `seed ${seed}`);
     const other = drawPoint(prng, logs);
     const files = Array.from({ length: other.endOffset / 3 }, (_, at) =>
       savedPartitionFile({ baseOffset: 3 * at, endOffset: 3 * at + 3 }),
     ).filter(({ endOffset }) => endOffset > other.startOffset);
     const saved = savedLog({ ...other, files });
     const single = files.flatMap((file) => rangesOfFile(saved, file));
-    assert.deepEqual(resultOf(joinedFileRanges(saved, edgesOf(noted))), resultOf(single), `seed ${seed}`);
+    assert.deepEqual(resultOf(joinedFileRanges(saved)), resultOf(single), `seed ${seed}`);
   }
 });

@@ -4,16 +4,18 @@ import { test } from 'node:test';
 import { partitionKey } from '../../../bucket/rules/point-format.ts';
 import { LostRecords } from './lost-records.ts';
 import { savedLog } from '../../../bucket/rules/points/saved-log-format.ts';
+import type { EpochRange } from '../../../bucket/rules/invalidation.ts';
 
 const old = savedLog({ endOffset: 500, epochs: [{ epoch: 3, startOffset: 0 }] });
 const nothing = { topicId: old.topicId, index: 0, inPointFiles: [], mayHaveObjects: false };
 const tail = { firstEpoch: 0, endEpoch: 100_003, offset: 500 };
 const missed = { firstEpoch: 4, endEpoch: 100_003, offset: 0 };
+const objectsOf = (leaderEpoch: number): EpochRange[] => [{ leaderEpoch, baseOffset: 0, endOffset: 100 }];
 
-function lostRecords(changes: Partial<typeof old> = {}, highestEpoch = -1): LostRecords {
+function lostRecords(changes: Partial<typeof old> = {}): LostRecords {
   const saved = { ...old, ...changes };
   const restored = { ...saved, epochs: [...old.epochs, { epoch: 100_003, startOffset: 500 }] };
-  const found = new Map([[partitionKey(saved), { saved, highestEpoch, missing: [] }]]);
+  const found = new Map([[partitionKey(saved), { saved, highestEpoch: -1, missing: [] }]]);
   return new LostRecords({
     point: { timeMs: 1, metadata: [], partitions: [restored] },
     found,
@@ -35,19 +37,32 @@ for (const [title, changes, leaderEpoch, endOffset, expected] of [
 ] as const)
   test(title, () => {
     const inPointFiles = [{ leaderEpoch, baseOffset: 100, endOffset }];
-    assert.deepEqual(lostRecords(changes).ofRestored({ ...nothing, inPointFiles }), expected);
+    assert.deepEqual(
+      lostRecords(changes).ofRestored({ ...nothing, inPointFiles }, { objects: [], known: [] }).missing,
+      expected,
+    );
   });
 
 test('a tiered log always loses its tail, and later epochs only if an object has one', () => {
   const records = { ...nothing, mayHaveObjects: true };
-  assert.deepEqual(lostRecords({ isTiered: true }, 3).ofRestored(records), [tail]);
-  assert.deepEqual(lostRecords({ isTiered: true }, 4).ofRestored(records), [tail, missed]);
+  assert.deepEqual(
+    lostRecords({ isTiered: true }).ofRestored(records, { objects: objectsOf(3), known: [] }).missing,
+    [tail],
+  );
+  assert.deepEqual(
+    lostRecords({ isTiered: true }).ofRestored(records, { objects: objectsOf(4), known: [] }).missing,
+    [missed, tail],
+  );
 });
 
 test('a partition that the point lacks loses all its epochs, also those beyond the jump', () => {
   const lost = lostRecords();
   const records = { ...nothing, index: 1 };
   assert.equal(lost.fateOf(records), 'absent');
-  assert.deepEqual(lost.ofAbsent(records, 5).invalidation, { firstEpoch: 0, endEpoch: 100_000, offset: 0 });
-  assert.equal(lost.ofAbsent(records, 300_000).invalidation.endEpoch, 400_000);
+  assert.deepEqual(lost.ofAbsent(records, objectsOf(5)).invalidation, {
+    firstEpoch: 0,
+    endEpoch: 100_000,
+    offset: 0,
+  });
+  assert.equal(lost.ofAbsent(records, objectsOf(300_000)).invalidation.endEpoch, 400_000);
 });

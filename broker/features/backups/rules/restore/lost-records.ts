@@ -24,13 +24,17 @@ import {
   type EpochRange,
   type InvalidatedPartition,
   type Invalidation,
-  invalidationsOfNewEpoch,
-  isUndone,
   type ListedInvalidation,
 } from '../../../bucket/rules/invalidation.ts';
 import { imageOf, partitionKey, type RestorePoint } from '../../../bucket/rules/point-format.ts';
 import type { PlanDraft } from './plan-draft.ts';
 import type { SavedLog } from '../../../bucket/rules/points/saved-log-format.ts';
+import {
+  invalidationsOfNewEpoch,
+  type LossFacts,
+  type NoteChanges,
+  notesFor,
+} from '../../../bucket/rules/history/loss-notes.ts';
 
 /** The records that the bucket has of one partition. */
 export interface RecordsInBucket extends InvalidatedPartition {
@@ -63,34 +67,28 @@ export class LostRecords {
     return removalsIn(this.#image).get(partition.topicId) === purged ? 'purged' : 'absent';
   }
 
-  /** Returns only invalidations that may affect an object or a point file, because each one costs a request. */
-  ofRestored(records: RecordsInBucket): Invalidation[] {
+  ofRestored(
+    records: RecordsInBucket,
+    facts: LossFacts<ListedInvalidation>,
+  ): NoteChanges<ListedInvalidation> {
     const { inPointFiles, mayHaveObjects } = records;
-    const log = this.logOf(records);
-    const { saved: oldLog, highestEpoch } = this.#found.get(partitionKey(records))!;
-    const { epoch, startOffset } = log.epochs.at(-1)!;
+    const { saved } = this.#found.get(partitionKey(records))!;
+    const next = this.logOf(records).epochs.at(-1)!;
     assert(
-      epoch >= this.#firstEpoch && startOffset === log.endOffset,
+      next.epoch >= this.#firstEpoch && next.startOffset === saved.endOffset,
       'a restored log begins a new leader epoch at its end',
     );
-    // In the example, `tail` covers the offsets from 500 on. `missedEpochs` covers all offsets of the epochs from 4 on, because
-    // an unclean leader of the old cluster may have written below 500 again.
-    const { tail, missedEpochs } = invalidationsOfNewEpoch(log, epoch, oldLog.epochs.at(-1)?.epoch);
+    const ranges = [...inPointFiles, ...facts.objects];
+    // Each invalidation costs a request. Only the one of the tail is needed without records, because of late uploads.
+    let due = invalidationsOfNewEpoch(saved, next.epoch, saved.epochs.at(-1)?.epoch).filter(
+      (note) => (mayHaveObjects && note.firstEpoch === 0) || ranges.some((range) => affects(note, range)),
+    );
     // A log that comes back without its records, as with `--empty-topic`, also loses the point files below its end.
-    if (log.isLeftOut && log.startOffset === log.endOffset && inPointFiles.length > 0) {
-      const offset = inPointFiles.reduce(
-        (lowest, { baseOffset }) => Math.min(lowest, baseOffset),
-        tail.offset,
-      );
-      return [{ ...tail, offset }];
+    if (saved.isLeftOut && saved.startOffset === saved.endOffset && inPointFiles.length > 0) {
+      const offset = inPointFiles.reduce((lowest, one) => Math.min(lowest, one.baseOffset), saved.endOffset);
+      due = [{ firstEpoch: 0, endEpoch: next.epoch, offset }];
     }
-    const affectsFile = (invalidation: Invalidation): boolean =>
-      inPointFiles.some((range) => affects(invalidation, range));
-    const invalidations = mayHaveObjects || affectsFile(tail) ? [tail] : [];
-    if (missedEpochs === undefined) return invalidations;
-    // The restore may not have listed the objects of a log that was not tiered at the time of the point.
-    const mayAffectObject = log.isTiered ? highestEpoch >= missedEpochs.firstEpoch : mayHaveObjects;
-    return mayAffectObject || affectsFile(missedEpochs) ? [...invalidations, missedEpochs] : invalidations;
+    return notesFor({ ...saved, epochs: [...saved.epochs, next] }, { ...facts, due });
   }
 
   /** The new log of a restored partition. */
@@ -99,16 +97,16 @@ export class LostRecords {
   }
 
   /**
-   * `objectEpoch` is the highest leader epoch of the partition's objects, or -1. A mirror may have raised the epochs beyond the first
-   * one of the new cluster. The `notes` then make the partition begin above them, if it is added again.
+   * A mirror may have raised the epochs beyond the first one of the new cluster.
+   * The `notes` then make the partition begin above them, if it is added again.
    */
   ofAbsent(
     { topicId, index, inPointFiles }: RecordsInBucket,
-    objectEpoch: number,
+    objects: readonly EpochRange[],
   ): { readonly invalidation: Invalidation; readonly notes: MetadataRecord[] } {
-    const highest = inPointFiles.reduce(
+    const highest = [...inPointFiles, ...objects].reduce(
       (epoch, { leaderEpoch }) => Math.max(epoch, leaderEpoch),
-      objectEpoch,
+      -1,
     );
     const isFarBelow = highest + leaderEpochJump / 2 <= this.#firstEpoch;
     const endEpoch = isFarBelow ? this.#firstEpoch : highest + leaderEpochJump;
@@ -119,18 +117,6 @@ export class LostRecords {
       invalidation: { firstEpoch: 0, endEpoch, offset },
       notes: topic === undefined || isFarBelow ? [] : [unusedEpochRecord(topicId, index, endEpoch)],
     };
-  }
-
-  /** The earlier invalidations whose records come back. In the example, a later restore of point 8 undoes both. */
-  undone(
-    earlier: readonly ListedInvalidation[],
-  ): { readonly invalidation: ListedInvalidation; readonly logStart: number }[] {
-    return earlier.flatMap((invalidation) => {
-      const log = this.#restored.get(partitionKey(invalidation));
-      return log !== undefined && isUndone(invalidation, log)
-        ? { invalidation, logStart: log.startOffset }
-        : [];
-    });
   }
 }
 
