@@ -81,6 +81,7 @@ function textOf({ clusterId, nodeId }: LogDirIdentity, quorum: StoredQuorum): st
 const adviceText = (nodeId: number): string => `
 Later changes of topics, settings and replicas are lost, if the other voters made any. If several brokers remain, compare them: recover
 the one with the highest epoch, and among these the one with the highest offset. It refuses each broker that knows later changes.
+So also compare the brokers that are no voters. The recovered one must start with the controller role.
 Nothing was changed. With --execute, broker ${nodeId} becomes the only voter of the metadata quorum.
 `;
 

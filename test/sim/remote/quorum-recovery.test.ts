@@ -6,7 +6,7 @@ import { LineageGate } from '../../../broker/host/metadata/lineage-gate.ts';
 import { makeOnlyVoter, readQuorum } from '../../../broker/host/raft/quorum-recovery.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { exported } from './invalid-fixture.ts';
-import { takePoint } from './restore-fixture.ts';
+import { peersOf, takePoint } from './restore-fixture.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 /** Follows the runbook, with broker 1 as the only voter. */
@@ -149,5 +149,40 @@ scenario('a remaining broker that has missed two recoveries joins with its recor
   await fixture.untilLeads(3);
   assert.deepEqual(await fixture.read(), ['only here']);
   await cluster.until(() => cluster.voters.length === 3);
+  assert.doesNotMatch(cluster.warnings.join('\n'), /from before/);
+});
+
+const onlyBroker = ['process.roles=broker', 'listeners=PLAINTEXT://10.0.0.4:9092'];
+
+scenario('a lagging observer that runs through a recovery joins with its records', async (fixture) => {
+  const { cluster, client } = fixture;
+  await cluster.startWith(4, onlyBroker);
+  await cluster.create(orders, [4], { 'min.insync.replicas': '1' });
+  await client.write(4, 'only here');
+  cluster.cut(4, 1, 2, 3);
+  await cluster.until(() => cluster.isFenced(4));
+  cluster.kill(1);
+  cluster.erase(2, 3);
+  cluster.heal();
+  await recoverFirst(fixture);
+  await fixture.untilLeads(4);
+  assert.deepEqual(await fixture.read(), ['only here']);
+  assert.doesNotMatch(cluster.warnings.join('\n'), /from before/);
+});
+
+scenario('an observer that knows more than the last voter recovers as a controller', async (fixture) => {
+  const { cluster, client } = fixture;
+  await cluster.startWith(4, onlyBroker);
+  await cluster.create(orders, [4, 1], { 'min.insync.replicas': '1' });
+  await cluster.stop(1);
+  await cluster.create('later', [4]);
+  await client.write(4, 'only here');
+  const { self } = cluster.broker(4).quorum!.node;
+  cluster.kill(4);
+  cluster.erase(2, 3);
+  await makeOnlyVoter(self, { ...cluster.machine(4).ports, logDirectory: '/data' });
+  for (const id of [4, 1, 2, 3]) await cluster.startWith(id, [peersOf(1, 2, 3, 4)]);
+  await cluster.untilWhole();
+  assert.deepEqual(await cluster.values(1), ['only here']);
   assert.doesNotMatch(cluster.warnings.join('\n'), /from before/);
 });
