@@ -78,7 +78,7 @@ async function openWithProgress(
 }
 
 /** Must be durable before the start writes the file again. Rejects with DiskError. */
-export async function noteLostFile(
+async function noteLostFile(
   { ports, directory }: Pick<StorageOptions, 'ports' | 'directory'>,
   file: string,
 ): Promise<void> {
@@ -86,6 +86,16 @@ export async function noteLostFile(
   if (file === 'wal' && readShortened(ports.disk, directory) !== undefined) return;
   ports.logger.error('a file of the data folder is lost, so all logs may lack records', { directory, file });
   await writeShortened(ports.disk, directory, [allLogs]);
+}
+
+/** Undefined for a folder that was never registered: it may still lack its files, but has lost no record. */
+export function lostFileHandler(
+  folder: Pick<StorageOptions, 'ports' | 'directory'>,
+  { nodeId, directoryId }: LogDirIdentity,
+  image: MetadataImage,
+): PartitionLogsOptions['onLostFile'] {
+  const hasServed = image.brokers.get(nodeId)?.logDirs.includes(directoryId) === true;
+  return hasServed ? (file) => noteLostFile(folder, file) : undefined;
 }
 
 /**
@@ -112,7 +122,6 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
     const { metadata, removedTopics } = cluster;
     await withSpace(options, async () => options.restoreLogs?.(identity, metadata.image()));
     await withSpace(options, () => finishRepair({ ...ports, directory }));
-    const hasServed = metadata.image().brokers.get(identity.nodeId)?.logDirs.includes(identity.directoryId);
     const opened = await withSpace(options, () =>
       openWithProgress({
         ports,
@@ -121,7 +130,7 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
         configs,
         removed: removedTopics,
         onStep: options.onRecoveryStep,
-        onLostFile: hasServed === true ? (file) => noteLostFile(options, file) : undefined,
+        onLostFile: lostFileHandler(options, identity, metadata.image()),
         onWalFailure: options.onDiskFailure,
       }),
     );

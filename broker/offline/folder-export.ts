@@ -25,7 +25,7 @@ import { closeLogStore } from '../log/recovery/store-open.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { portsFor } from '../process/adaptors.ts';
 import { explainStartError } from '../process/start-error.ts';
-import { noteLostFile } from '../host/storage.ts';
+import { lostFileHandler } from '../host/storage.ts';
 import { finishRepair } from '../log/recovery/staged-repair.ts';
 
 export interface FolderBatch {
@@ -116,7 +116,7 @@ export async function exportFolder(ports: BrokerPorts, order: FolderExport): Pro
     throw new LogDirError('lost', `${directory} has no data of a broker`);
   const nodeId = brokerId(id);
   const request = { path: directory, nodeId, clusterId: undefined, newUuid: () => random.uuid() };
-  const { lock } = await openLogDir(disk, request);
+  const { identity, lock } = await openLogDir(disk, request);
   try {
     const { image } = readQuorum({ ...ports, logDirectory: directory });
     const topic = image.topics.visibleByName.get(order.topic);
@@ -124,14 +124,13 @@ export async function exportFolder(ports: BrokerPorts, order: FolderExport): Pro
     const staticConfigs = new Map([['log.flush.mode', order.flushMode]]);
     const configs = new ConfigCache({ brokerId: nodeId, staticConfigs });
     await finishRepair({ ...ports, directory });
-    const onLostFile = (file: string): Promise<void> => noteLostFile({ ports, directory }, file);
     const logs = await openPartitionLogs({
       ports,
       directory,
       image,
       configs,
       removed: new Set(),
-      onLostFile,
+      onLostFile: lostFileHandler({ ports, directory }, identity, image),
     });
     try {
       return await exportLogs(logs, order.partitions ?? [...topic.partitions.keys()], order);

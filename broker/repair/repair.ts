@@ -4,16 +4,20 @@
 import type { ShortenedLogs } from '../core/controller/brokers/shortened-logs.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { readShortened, writeShortened } from '../host/membership/shortened-note.ts';
-import { readFileIfAny, replaceFile } from '../log/files/atomic-file.ts';
+import { replaceFile } from '../log/files/atomic-file.ts';
 import type { FolderContext } from '../log/files/folder-changes.ts';
 import { LogDirError } from '../log/files/log-dir.ts';
 import {
   type CheckpointContext,
-  recoveryCheckpointName,
   type RecoveryPoint,
   replaceRecoveryCheckpoint,
 } from '../log/files/recovery-checkpoint.ts';
-import { finishRepair, formerCheckpointName, stagedRepairName } from '../log/recovery/staged-repair.ts';
+import {
+  finishRepair,
+  folderStateOf,
+  formerStateName,
+  stagedRepairName,
+} from '../log/recovery/staged-repair.ts';
 
 /** The locked data folder of a stopped broker. */
 export interface RepairContext extends CheckpointContext, FolderContext {
@@ -49,8 +53,7 @@ export async function commitRepair(context: RepairContext, state: RepairedState)
   if (state.points !== undefined)
     await replaceRecoveryCheckpoint({ ...context, directory: staging }, state.points);
   await writeShortened(disk, staging, [...(readShortened(disk, directory) ?? []), ...state.shortened]);
-  const former = readFileIfAny(disk, `${directory}/${recoveryCheckpointName}`) ?? '';
-  await replaceFile(disk, `${staging}/${formerCheckpointName}`, former);
+  await replaceFile(disk, `${staging}/${formerStateName}`, folderStateOf(context));
   disk.rename(staging, `${directory}/${stagedRepairName}`);
   await finishRepair(context);
 }

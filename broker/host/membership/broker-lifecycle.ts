@@ -134,7 +134,8 @@ export class BrokerLifecycle implements BrokerMembership {
   ): Promise<void> {
     const { metadata, brokerId } = this.#options;
     this.#listeners = listeners;
-    this.#shortened = shortened;
+    // An older controller would take even an empty list for a loss in all logs.
+    if (shortened?.length !== 0) this.#shortened = shortened;
     if (cleanShutdown) this.#previousEpoch = metadata.image().brokers.get(brokerId)?.epoch ?? 0;
     this.#beginning = Promise.withResolvers<void>();
     void this.#run();

@@ -4,10 +4,17 @@
 import { type FolderContext, setAside } from '../files/folder-changes.ts';
 import { readTextIfAny } from '../files/atomic-file.ts';
 import { recoveryCheckpointName } from '../files/recovery-checkpoint.ts';
+import { cleanShutdownName } from './store-open.ts';
 
 export const stagedRepairName = 'caudal-repair';
-/** A copy of the checkpoint that the repair has read. It is empty if there was none. */
-export const formerCheckpointName = 'former-checkpoint';
+/** This file has the result of `folderStateOf` from before the repair. */
+export const formerStateName = 'former-state';
+
+/** A start removes the marker before it accepts records, but may leave the checkpoint. Throws DiskError. */
+export const folderStateOf = ({ disk, directory }: FolderContext): string =>
+  [cleanShutdownName, recoveryCheckpointName]
+    .map((name) => readTextIfAny(disk, `${directory}/${name}`) ?? '')
+    .join('\n');
 
 /** Rejects with DiskError. */
 export async function finishRepair(context: FolderContext): Promise<void> {
@@ -15,10 +22,9 @@ export async function finishRepair(context: FolderContext): Promise<void> {
   const staged = `${directory}/${stagedRepairName}`;
   if (!disk.exists(staged)) return;
   await disk.syncDirectory(directory);
-  const present = readTextIfAny(disk, `${directory}/${recoveryCheckpointName}`) ?? '';
   // Otherwise the repair is complete, or it is stale because an older release has run on the folder.
-  const isDue = present === readTextIfAny(disk, `${staged}/${formerCheckpointName}`);
-  const entries = isDue ? disk.list(staged).filter(({ name }) => name !== formerCheckpointName) : [];
+  const isDue = folderStateOf(context) === readTextIfAny(disk, `${staged}/${formerStateName}`);
+  const entries = isDue ? disk.list(staged).filter(({ name }) => name !== formerStateName) : [];
   const rank = ({ name }: { readonly name: string }): number => Number(name === recoveryCheckpointName);
   for (const { name, directory: isFolder } of entries.sort((a, b) => rank(a) - rank(b))) {
     const path = `${directory}/${name}`;

@@ -39,6 +39,7 @@ const settings = {
   'broker.machine': 'shared',
   // The cases choose the places of replicas.
   'auto.leader.rebalance.enable': 'false',
+  // Otherwise a bystander can move to the brokers 2 and 3, which one case erases together.
   'auto.replica.rebalance.enable': 'false',
   // A broker that only pauses must not be fenced: that would move leaders, and change the places of the internal topics.
   'broker.session.timeout.ms': '30000',

@@ -2,9 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { rangeOf, nextIdAfter } from '../../../broker/features/registry/rules/id-ranges.ts';
+import { readQuorum } from '../../../broker/host/raft/quorum-recovery.ts';
+import { planPartitionRepair } from '../../../broker/repair/partition-repair.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { listDeletedTopics, purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { restoreTopic } from '../../../client/admin/topic-restore.ts';
+import { unlimitedBudget } from '../../../common/port/turn-budget.ts';
 import { clientOf, loseAll, restore, takePoint } from '../remote/restore-fixture.ts';
 import {
   assertFails,
@@ -44,6 +47,25 @@ async function onOwnBrokers(fixture: RegistryFixture): Promise<void> {
 }
 
 const threeVoters = { settings: ['quorum.voters.max=3'] };
+
+scenario('after the repair of its only replica, ids jump once', async (fixture) => {
+  const { cluster } = fixture;
+  await cluster.create(schemas, [1], { ...compact, 'min.insync.replicas': '1' });
+  await fixture.register(1, 'Lost');
+  await cluster.stop(1);
+  const { ports } = cluster.machine(1);
+  ports.disk.removeDirectory(`/data/${schemas}-0`);
+  const { image } = readQuorum({ ...ports, logDirectory: '/data' });
+  const context = { ...ports, directory: '/data', nodeId: 1, image, budget: unlimitedBudget };
+  await (await planPartitionRepair(context, `${schemas}-0`)).execute!();
+  await cluster.start([1]);
+  assert.equal(await fixture.register(1, 'Next'), 10_001);
+  await fixture.assertServed(10_001, 'Next');
+  await fixture.assertUnknown(1);
+  cluster.kill(1);
+  await cluster.start([1]);
+  assert.equal(await fixture.register(1, 'Last'), 10_002);
+});
 
 scenario(
   'after an unclean election, ids jump by 10,000 in all contexts, and all copies forget the lost schemas',

@@ -1,10 +1,16 @@
 /** A repair or a lost file may cost records. Groups must then skip no new ones, and other logs must not change. */
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import { BrokerSessions } from '../../../broker/host/controller/broker-sessions.ts';
+import { flushModeField } from '../../../broker/host/controller/flush-mode-tag.ts';
+import { readShortened } from '../../../broker/host/membership/shortened-note.ts';
+import { exportFolder } from '../../../broker/offline/folder-export.ts';
 import { planPartitionRepair } from '../../../broker/repair/partition-repair.ts';
 import type { RepairContext, RepairPlan } from '../../../broker/repair/repair.ts';
 import { planStrayRepair } from '../../../broker/repair/stray-repair.ts';
 import { planWalRepair } from '../../../broker/repair/wal-repair.ts';
 import { stagedRepairName } from '../../../broker/log/recovery/staged-repair.ts';
+import type { BrokerRegistrationRequest } from '../../../common/protocol/generated/broker-registration.ts';
 import { batchBytes } from '../../../common/protocol/record-batch.ts';
 import { ledgerBystander, valuesFrom } from '../../support/wire/bystanders.ts';
 import { RawProducer } from '../../support/wire/raw-producer.ts';
@@ -225,6 +231,82 @@ for (const [subject, damage, planOf] of [
       }
     },
   );
+
+repairStory('a repair is stale once an older release has run', ['without a bucket'], async (fixture) => {
+  const staged = `/data/${stagedRepairName}`;
+  await damagePartition(fixture);
+  const disk = (await interrupted(fixture, cutOrders)).find((one) => one.exists(staged))!;
+  const machine = fixture.cluster.machine(1);
+  machine.cutPower();
+  machine.powerOn('everything', disk);
+  // That release ignores the folder, and loses its power before its first checkpoint.
+  fixture.disk.rename(staged, '/data/ignored');
+  await fixture.start();
+  await fixture.bystanders.extendLedger();
+  machine.cutPower();
+  machine.powerOn('nothing');
+  fixture.disk.rename('/data/ignored', staged);
+  await fixture.start();
+  await fixture.bystanders.assertUnchanged();
+});
+
+repairStory('a lost checkpoint is reported only once', ['without a bucket'], async (fixture) => {
+  const { cluster } = fixture;
+  await cluster.stop(1);
+  fixture.disk.remove('/data/caudal-recovery-checkpoint');
+  await fixture.start();
+  cluster.kill(1);
+  await fixture.start();
+  assert.equal(cluster.broker(1).storage.shortened, undefined);
+  assert.equal(cluster.partition(ledgerBystander).losses?.length, 1);
+  await fixture.bystanders.assertUnchanged();
+});
+
+/** Controllers skip the field with the shortened logs, as those of release 0.3.0 do. */
+async function withOldControllers(work: () => Promise<unknown>): Promise<void> {
+  const register = Reflect.get(BrokerSessions.prototype, 'register');
+  function withoutField(this: BrokerSessions, request: BrokerRegistrationRequest): unknown {
+    const unknownTags = request.unknownTags?.filter(({ tag }) => tag === flushModeField.tag) ?? [];
+    return register.call(this, { ...request, unknownTags });
+  }
+  const replaced = mock.method(BrokerSessions.prototype, 'register', withoutField);
+  await work().finally(() => replaced.mock.restore());
+  assert.ok(replaced.mock.callCount() > 0);
+}
+
+repairStory('an old controller notes the loss of a repair', ['in a cluster'], async (fixture) => {
+  await damagePartition(fixture);
+  await withOldControllers(() => repairAndStart(fixture, cutOrders));
+  await fixture.assertContinuesAfter('a', 'b');
+});
+
+repairStory('an old controller notes no loss if there was none', ['in a cluster'], async (fixture) => {
+  await create(fixture);
+  await fixture.write('corrupt', 'b', 'c');
+  await fixture.cluster.stop(1);
+  await fixture.corrupt('/data/wal', 'corrupt');
+  await withOldControllers(async () =>
+    assert.match(await repairAndStart(fixture, planWalRepair), /no record is lost/),
+  );
+  assert.equal(fixture.cluster.partition().losses, undefined);
+  await fixture.assertContinuesAfter('corrupt', 'b', 'c');
+});
+
+repairStory('a folder that has never served has lost nothing', ['in a cluster'], async ({ cluster }) => {
+  const machine = cluster.machine(4);
+  const { disk } = machine;
+  let early: SimDisk | undefined;
+  disk.onDurableEffect(() => {
+    if (disk.exists('/data/wal')) early ??= disk.survivor(disk.prng, {}, 'everything');
+    return 'go-on';
+  });
+  await cluster.start([4]);
+  machine.cutPower();
+  machine.powerOn('everything', early);
+  const order = { directory: '/data', topic: ledgerBystander, fromOffset: 0, flushMode: 'durable' };
+  await exportFolder(machine.ports, { ...order, print: () => Promise.resolve() });
+  assert.equal(readShortened(machine.disk, '/data'), undefined);
+});
 
 repairStory('a repair refuses to do harm', ['without a bucket'], async (fixture) => {
   await create(fixture);
