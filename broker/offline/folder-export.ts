@@ -17,6 +17,7 @@ import { openPartitionLogs, type PartitionLogs } from '../host/partition-logs.ts
 import { readQuorum } from '../host/raft/quorum-recovery.ts';
 import { CorruptLogError } from '../log/corrupt-log.ts';
 import { isNewLogDir, LogDirError, openLogDir, storedNodeId } from '../log/files/log-dir.ts';
+import type { KeptEntry, KeptRecords } from '../log/kept/kept-records.ts';
 import { hasData } from '../log/kept/segment-part.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { abortedIn } from '../log/read/aborted-lookup.ts';
@@ -34,6 +35,8 @@ export interface FolderBatch {
   readonly bytes: Uint8Array;
   /** The records below this offset are deleted, or not wanted. */
   readonly from: number;
+  /** The records from this offset on are not wanted. */
+  readonly end: number;
   readonly outcome: KeptOutcome;
 }
 
@@ -45,6 +48,9 @@ export interface FolderExport {
   readonly fromOffset: number;
   /** `log.flush.mode` in the static settings of the broker. The recovery depends on it. */
   readonly flushMode: string;
+  /** Exports the kept records in place of the logs. */
+  readonly isKept: boolean;
+  readonly onKeptLeftOut: () => void;
   readonly print: (batch: FolderBatch) => Promise<void>;
 }
 
@@ -77,7 +83,13 @@ async function exportLog(
       for (let at = 0; at < part.length; at += batchBytes(part, at)) {
         const bytes = part.subarray(at, at + batchBytes(part, at));
         if (hasData(bytes, 0))
-          await order.print({ partition, bytes, from, outcome: outcomeOf(log, aborted, bytes) });
+          await order.print({
+            partition,
+            bytes,
+            from,
+            end: limitOffset,
+            outcome: outcomeOf(log, aborted, bytes),
+          });
       }
     releaseChunks(read.chunks);
     offset = next;
@@ -107,6 +119,24 @@ async function exportLogs(
   return [`${order.directory} has no log of these partitions of ${order.topic}; try the other brokers`];
 }
 
+async function exportKept(
+  kept: KeptRecords,
+  entries: readonly KeptEntry[],
+  order: FolderExport,
+): Promise<string[]> {
+  if (entries.length === 0) return [`${order.directory} has no such kept records of ${order.topic}`];
+  const problems: string[] = [];
+  for (const { id, partition, startOffset, endOffset: end } of entries)
+    for (let from = Math.max(order.fromOffset, startOffset); from < end; ) {
+      const { batches, nextOffset, damaged } = (await kept.read(id, from, readBytes))!;
+      for (const batch of batches) await order.print({ ...batch, partition, from, end });
+      if (damaged !== undefined)
+        problems.push(`kept records of ${order.topic}-${partition} are damaged: ${damaged.reason}`);
+      from = nextOffset;
+    }
+  return problems;
+}
+
 /** Resolves with the reasons for which the export is incomplete. Rejects with the errors of a start. */
 export async function exportFolder(ports: BrokerPorts, order: FolderExport): Promise<string[]> {
   const { disk, random } = ports;
@@ -120,7 +150,6 @@ export async function exportFolder(ports: BrokerPorts, order: FolderExport): Pro
   try {
     const { image } = readQuorum({ ...ports, logDirectory: directory });
     const topic = image.topics.visibleByName.get(order.topic);
-    if (topic === undefined) return [`${directory} has no topic ${order.topic}`];
     const staticConfigs = new Map([['log.flush.mode', order.flushMode]]);
     const configs = new ConfigCache({ brokerId: nodeId, staticConfigs });
     await finishRepair({ ...ports, directory });
@@ -133,6 +162,15 @@ export async function exportFolder(ports: BrokerPorts, order: FolderExport): Pro
       onLostFile: lostFileHandler({ ports, directory }, identity, image),
     });
     try {
+      const { kept } = logs.store;
+      // Kept records outlive their topic, and its name.
+      const entries = kept
+        .list()
+        .filter((entry) => entry.topic === order.topic || entry.topicId === topic?.id)
+        .filter(({ partition }) => order.partitions?.includes(partition) ?? true);
+      if (order.isKept) return await exportKept(kept, entries, order);
+      if (entries.length > 0) order.onKeptLeftOut();
+      if (topic === undefined) return [`${directory} has no topic ${order.topic}`];
       return await exportLogs(logs, order.partitions ?? [...topic.partitions.keys()], order);
     } finally {
       // The next start must still see a crash, which may have lost records.

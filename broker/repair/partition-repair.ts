@@ -34,7 +34,8 @@ function partitionNamed({ image, nodeId }: RepairContext, name: string): [TopicI
 
 function requireBackup({ disk }: RepairContext, folder: string, topicId: TopicId): void {
   const found = topicIdIn(disk, folder);
-  if (found === undefined) throw refusal(`${folder} is not the folder of a partition`);
+  if (found === undefined)
+    throw refusal(`${folder} is not the folder of a partition; --from takes a copy of the whole data folder`);
   if (found !== topicId)
     throw refusal(`${folder} belongs to another topic of that name, with the id ${found}`);
 }

@@ -19,6 +19,7 @@ const exportCommand = (): Command =>
       'partitions to export (default: all in the folder)',
       collectPartition,
     )
+    .option('--kept', 'print the kept records in the folder, in place of the logs', false)
     .option('--from-offset <number>', 'first offset to export', parseInteger({ min: 0 }), 0)
     .addOption(
       new Option('--flush-mode <mode>', 'log.flush.mode of the broker, for the recovery after a crash')

@@ -28,12 +28,13 @@ async function loseCluster(fixture: TieredFixture): Promise<void> {
 }
 
 /** Each value with its outcome. */
-async function exportedFrom({ cluster }: TieredFixture, id: number): Promise<string[]> {
+async function exportedFrom({ cluster }: TieredFixture, id: number, isKept = false): Promise<string[]> {
   const values: string[] = [];
   const print = async ({ bytes, outcome }: FolderBatch): Promise<void> =>
     void values.push(`${shownValues({ records: bytes }).join()} ${outcome}`);
+  const onKeptLeftOut = (): void => void values.push('kept records are left out');
   const order = { directory: '/data', topic: orders, fromOffset: 0, flushMode: 'durable', print };
-  assert.deepEqual(await exportFolder(cluster.machine(id).ports, order), []);
+  assert.deepEqual(await exportFolder(cluster.machine(id).ports, { ...order, isKept, onKeptLeftOut }), []);
   return values;
 }
 
@@ -127,3 +128,27 @@ scenario(
     assert.deepEqual(await exportedFrom(fixture, 2), ['a aborted', 'b undecided', 'c committed']);
   },
 );
+
+scenario('the export of a folder tells of its kept records, and prints them on request', async (fixture) => {
+  const { cluster, client } = fixture;
+  await cluster.create(orders, [1, 2], {
+    'min.insync.replicas': '1',
+    'unclean.leader.election.enable': 'true',
+  });
+  await client.write(1, 'both');
+  await cluster.stop(2);
+  await client.write(1, 'lost');
+  cluster.kill(1);
+  await cluster.start([2]);
+  await fixture.sleep(30_000);
+  await client.write(2, 'new');
+  await cluster.start([1]);
+  await cluster.untilWhole();
+  cluster.kill(1);
+  assert.deepEqual(await exportedFrom(fixture, 1, true), ['lost committed']);
+  assert.deepEqual(await exportedFrom(fixture, 1), [
+    'kept records are left out',
+    'both committed',
+    'new committed',
+  ]);
+});

@@ -324,7 +324,7 @@ repairStory('a repair refuses to do harm', ['without a bucket'], async (fixture)
   for (const name of ['orders-0', 'witness-empty-0', 'witness-compacted-0'])
     assert.equal((await planPartitionRepair(context, name)).execute, undefined, name);
   await assert.rejects(fromBackup(context), /another topic of that name/);
-  await assert.rejects(planPartitionRepair(context, 'orders-0', '/typo'), /not the folder of a partition/);
+  await assert.rejects(planPartitionRepair(context, 'orders-0', '/typo'), /copy of the whole data folder/);
   await assert.rejects(planPartitionRepair(context, 'orders-1'), /has no partition/);
   for (const name of ['orders-0', 'wal', '__cluster_metadata-0', '../backup'])
     assert.throws(() => planStrayRepair(context, [name]), /not a stray folder/);
