@@ -51,6 +51,10 @@ function textOf(result: RestoreResult): string {
           'The point may still have some of them. Once the cluster runs, try `caudal restore topic NAME --point NUMBER --as OTHER --allow-missing`.',
         ]
       : []),
+    ...listed(
+      'These newer offsets are not restored, because their objects are damaged or may have another history:',
+      result.unusedRecords.map(({ partition, from, end }) => `${partition}: ${from} to ${end - 1}`),
+    ),
     `Start broker ${nodeId} on ${dataDir}, ${cloneOf === null ? 'with the settings of this bucket' : 'with its own bucket if it has one, and never with that of the source'}.`,
     ...(others.length === 0
       ? []

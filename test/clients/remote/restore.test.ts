@@ -179,6 +179,7 @@ test('a cluster comes back with its records, users, access rules and offsets', {
     olderPartitions: [],
     emptyTopics: [],
     missingRecords: [],
+    unusedRecords: [],
     dataDir: nodes[0]!.dataFolder,
     nodeId: 1,
     brokers: [1, 2, 3],

@@ -70,3 +70,19 @@ test('no random sequence of 7 losses does so', async () => {
   for (let seed = first; seed < first + seedCount(1_500); seed++)
     await explore(start, 7, `seed ${seed} fails:`, new Prng(seed));
 });
+
+test('a partition that no point has saved does not continue with the objects that a takeback has marked', async () => {
+  let model = start.copy();
+  await model.restore(model.log, true);
+  model = after(model, ['write', 'upload']);
+  model.takeBack();
+  await model.restore(emptyLog, true);
+  assert.deepEqual(model.log.truth, [0]);
+});
+
+test('a restore serves the deleted records that only older trailers connect with the newest one', async () => {
+  const epoch: Work = ['failOver', 'write', 'upload', 'deleteRecords', 'write', 'upload'];
+  const model = after(start, [...epoch, ...epoch]);
+  await model.restore(start.log, true);
+  assert.deepEqual([model.log.startOffset, model.log.truth], [0, [0, 1, 1, 2, 2]]);
+});

@@ -163,12 +163,14 @@ for (const start of [3, 4, 5])
       await goTo(fixture, await save(fixture, ['d4']));
       await save(fixture, ['e5'], start);
       await save(fixture, ['e6']);
+      fixture.cluster.warnings.length = 0;
       await goTo(fixture, point);
       const log = ['a0', 'a1', 'c2', 'c3', 'd4', 'e5', 'e6'];
       // If the start has passed `d4`, no trailer proves that `e5` has followed it.
       const end = start < 5 ? 7 : 5;
       assert.deepEqual(await served(fixture), log.slice(0, end));
       assert.deepEqual(await exported(fixture), ['b1', 'b2', ...log.slice(end)]);
+      assert.equal(fixture.cluster.warnings.join().includes('newer objects are not restored'), end < 7);
     },
   );
 

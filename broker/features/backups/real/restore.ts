@@ -196,6 +196,7 @@ export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =
         founded ??
         reportOf(clusterId, await readPlan(run.pointsOf(own ? clusterId : cloneOf), plan), {
           missing: [],
+          found: new Map(),
           originWriter,
         });
       const placed = [...image.topics.visibleByName.values()].flatMap(({ partitions }) =>

@@ -92,7 +92,7 @@ const loggedMax = 20;
 
 function logReport(
   logger: Logger,
-  { olderPartitions, emptyTopics, missingRecords, ...totals }: RestoreReport,
+  { olderPartitions, emptyTopics, missingRecords, unusedRecords, ...totals }: RestoreReport,
 ): void {
   logger.info('the cluster is restored from the bucket', totals);
   for (const { partition, reachesUpTo } of olderPartitions.slice(0, loggedMax))
@@ -107,6 +107,11 @@ function logReport(
     logger.warn('records of the restore point are no longer in the bucket', {
       ...missing,
       count: missingRecords.length,
+    });
+  for (const unused of unusedRecords.slice(0, loggedMax))
+    logger.warn('newer objects are not restored, because they are damaged or may have another history', {
+      ...unused,
+      count: unusedRecords.length,
     });
 }
 

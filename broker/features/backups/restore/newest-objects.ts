@@ -15,12 +15,13 @@ import {
   type PartitionListing,
   comparedOffsets,
   mayExtend,
+  unusedOffsets,
 } from '../rules/restore/log-extension.ts';
 import { listObjects, objectsOf } from './object-listings.ts';
 import type { RestoreRun } from './restore-run.ts';
 import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 import { edgesOf } from '../../bucket/rules/points/file-ranges.ts';
-import { importCandidate, rebuiltLog } from '../../bucket/rules/history/rebuilt-log.ts';
+import { importCandidate, type RebuiltLog, rebuiltLog } from '../../bucket/rules/history/rebuilt-log.ts';
 
 /** Yields the objects that may extend the log, newest first. Each comes with a listing in which it has its own entry. */
 async function* candidates(
@@ -45,6 +46,28 @@ const trailerOf = (
     decodeTrailer(bytes, object, ports.crc32c),
   );
 
+/** Lets `rebuilt` begin earlier, as far as older objects are left and are proven to belong to it. */
+async function withEarlierObjects(
+  run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
+  store: PointStore,
+  { base, objects }: { readonly base: SavedLog; readonly objects: PartitionListing['objects'] },
+  rebuilt: RebuiltLog,
+): Promise<RebuiltLog> {
+  const { startOffset, epochs } = rebuilt;
+  if (
+    !objects.some((one) => Math.max(one.baseOffset, base.startOffset) < Math.min(one.endOffset, startOffset))
+  )
+    return rebuilt;
+  // The first object of an epoch has the trailer that reaches back furthest.
+  const entry = objects.find(({ leaderEpoch }) => leaderEpoch === epochs[0]!.epoch);
+  const prefix = partitionPrefix(store.clusterId, base.topicId, base.index);
+  const oldest = entry && (await objectsOf(run, prefix, entry))[0];
+  const earlier = (oldest && (await trailerOf(run, store, oldest))?.epochs) ?? [];
+  if (earlier.length < 2 || earlier.at(-1)!.epoch !== epochs[0]!.epoch) return rebuilt;
+  const longer = rebuiltLog(base, oldest!, [...earlier, ...epochs.slice(1)], objects);
+  return withEarlierObjects(run, store, { base, objects }, longer);
+}
+
 /** Extends a partition up to the newest intact object of its own history. */
 async function extended(
   run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
@@ -56,30 +79,31 @@ async function extended(
   let saved = inPoint;
   let found = coverageOf(saved, inPoint, all);
   // A longer log may share an epoch with a trailer that was passed before, so the search repeats.
-  for (let base: SavedLog | undefined; base !== saved; ) {
-    base = saved;
+  for (;;) {
+    const base = saved;
+    let hasPassed = false;
     for await (const { object, listing } of candidates(run, prefix, base, all)) {
       const trailer = await trailerOf(run, store, object);
       const rebuilt = trailer && rebuiltLog(base, object, trailer.epochs, all.objects);
-      if (rebuilt !== undefined && !mayExtend(inPoint, object, rebuilt)) continue;
+      if (rebuilt !== undefined && !mayExtend(inPoint, object, rebuilt)) {
+        hasPassed = true;
+        continue;
+      }
       // If the server ignores checksums, the leader may have stopped before it had verified its last upload.
       if (rebuilt === undefined || !(await store.isIntact(object))) {
         if (base === inPoint)
           run.ports.logger.error('an object after the restore point is damaged', { key: object.key });
         continue;
       }
-      const before = importCandidate(base.startOffset, rebuilt, all.objects, all.invalidations);
+      const log = await withEarlierObjects(run, store, { base, objects: all.objects }, rebuilt);
+      const before = importCandidate(base.startOffset, log, all.objects, all.invalidations);
       const isImported = before && (await trailerOf(run, store, before))?.epochs.length === 0;
-      saved = extendedTo(
-        inPoint,
-        object,
-        isImported ? { ...rebuilt, startOffset: base.startOffset } : rebuilt,
-      );
+      saved = extendedTo(inPoint, object, isImported ? { ...log, startOffset: base.startOffset } : log);
       found = coverageOf(saved, inPoint, listing, isImported ? 0 : trailer?.epochs[0]?.startOffset);
       break;
     }
+    if (!hasPassed || saved === base) return { ...found, unused: unusedOffsets(saved, all) };
   }
-  return found;
 }
 
 /** Adds the markers that the log lacks if it ends with an object. Point files reach up to the high watermark, and so have these markers. */

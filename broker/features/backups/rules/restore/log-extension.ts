@@ -37,6 +37,7 @@ export interface FoundPartition {
    * starts after them. Otherwise a fetch of them fails.
    */
   readonly missing: readonly ValidOffsets[];
+  readonly unused?: ValidOffsets | undefined;
 }
 
 /** The offsets with which the rules of this file compare single objects. */
@@ -59,6 +60,15 @@ export function newerObjects(saved: SavedLog, { objects, invalidations }: Partit
   return newer.sort(
     (left, right) => right.leaderEpoch - left.leaderEpoch || right.endOffset - left.endOffset,
   );
+}
+
+/** The offsets after the end of the log that newer objects span. Those are damaged, or not proven to continue it. */
+export function unusedOffsets(saved: SavedLog, listing: PartitionListing): ValidOffsets | undefined {
+  const newer = newerObjects(saved, listing);
+  if (newer.length === 0) return undefined;
+  const from = newer.reduce((lowest, { baseOffset }) => Math.min(lowest, baseOffset), Infinity);
+  const end = newer.reduce((highest, { endOffset }) => Math.max(highest, endOffset), 0);
+  return { from: Math.max(from, saved.endOffset), end };
 }
 
 /** Leader epochs jump with each restore, so an epoch tells how many restores came before it. */

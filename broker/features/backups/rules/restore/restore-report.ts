@@ -19,12 +19,14 @@ export interface RestoreReport {
   readonly emptyTopics: readonly string[];
   /** Offsets of tiered partitions whose objects are gone, usually by retention. */
   readonly missingRecords: readonly MissingRecords[];
+  /** Offsets of newer objects that are damaged, or not proven to continue the point. */
+  readonly unusedRecords: readonly MissingRecords[];
 }
 
 export function reportOf(
   clusterId: string,
   point: RestorePoint,
-  { missing: missingRecords, originWriter }: Pick<PlanDraft, 'missing' | 'originWriter'>,
+  { missing: missingRecords, found, originWriter }: Pick<PlanDraft, 'missing' | 'found' | 'originWriter'>,
 ): RestoreReport {
   const image = imageOf(point.metadata);
   // A partition is left out if its topic has `remote.log.copy.disable`, or if `--empty-topic` has named it.
@@ -41,5 +43,8 @@ export function reportOf(
     })),
     emptyTopics: [...new Set(leftOut.map(({ topicId }) => storedTopic(image.topics, topicId)!.name))],
     missingRecords,
+    unusedRecords: [...found.values()].flatMap(({ saved, unused }) =>
+      unused === undefined ? [] : { partition: nameIn(image, saved), ...unused },
+    ),
   };
 }
