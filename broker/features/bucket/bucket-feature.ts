@@ -13,6 +13,7 @@ import { remoteVersion } from '../../core/metadata/features.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { type ControllerGate, ProposalError } from '../../host/controller/controller-gate.ts';
 import type { MetadataView } from '../../host/metadata/metadata-view.ts';
+import type { WritePermission } from './rules/bucket-access.ts';
 
 export interface BucketFeatureOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
@@ -62,8 +63,9 @@ export class BucketFeature {
     }
     this.#askAt = Infinity;
     try {
-      const message = await this.raiseNow();
-      if (message === undefined) return;
+      const permission = await this.raiseNow();
+      if (permission.kind === 'granted') return;
+      const message = permission.reason;
       if (this.problem === undefined)
         ports.logger.warn('tiered topics cannot upload yet', { reason: message });
       this.problem = { reason: 'feature', message, since: this.problem?.since ?? ports.clock.wall() };
@@ -74,17 +76,17 @@ export class BucketFeature {
     }
   }
 
-  /** Resolves to the reason if the controller refuses. Rejects with ProposalError. */
-  async raiseNow(): Promise<string | undefined> {
-    if (this.isRaised) return undefined;
+  /** Rejects with ProposalError. */
+  async raiseNow(): Promise<WritePermission> {
+    if (this.isRaised) return { kind: 'granted' };
     const { controller, voterIds } = this.#options;
     const featureUpdates = [
       updateFeaturesRequestFeatureUpdate({ feature: remoteVersion, maxVersionLevel: 1 }),
     ];
     const command = { ...updateFeaturesRequest({ featureUpdates }), voterIds: voterIds() };
     const { errorCode: code, errorMessage } = await controller.propose('updateFeatures', command);
-    return code === errorCode.NONE
-      ? undefined
-      : `Uploads need ${remoteVersion} on all nodes. ${errorMessage ?? `Error code ${code}.`}`;
+    if (code === errorCode.NONE) return { kind: 'granted' };
+    const reason = `Uploads need ${remoteVersion} on all nodes. ${errorMessage ?? `Error code ${code}.`}`;
+    return { kind: 'refused', reason };
   }
 }

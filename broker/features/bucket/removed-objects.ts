@@ -1,8 +1,8 @@
 // Deletes the objects of purged topics, and of partitions that a fold has removed. It runs on the active controller,
 // and deletes only what a removal note in the metadata names (`broker/core/metadata/feature-records/removals.ts`).
 //
-// A sweep lists the objects of one note, and deletes them. It is repeated each hour, because a delayed put may still
-// arrive. The note is removed when a repeated sweep finds nothing. A new controller restarts these waits. Invalid
+// A cleanup lists the objects of one note, and deletes them. It is repeated each hour, because a delayed put may still
+// arrive. The note is removed when a repeated cleanup finds nothing. A new controller restarts these waits. Invalid
 // objects stay for their whole period, also in a purged topic. Objects that another owner of the bucket has written get such a period
 // first, and so do those that a mirror removes (`broker/features/bucket/rules/removal-notes.ts`).
 //
@@ -11,8 +11,7 @@
 //
 // `docs/internals/histories.md` explains invalidations and invalid objects.
 //
-// A *purge* is the final removal of a deleted topic, after which it cannot be undeleted. A *fold* reduces the partition
-// count of a topic. The `cause` of a note tells which of the two has happened.
+// The `cause` of a note tells if a purge or a fold has removed the partitions.
 //
 // A topic is *replaced* if the recovery or the failback of a mirror has deleted it, to copy it again. No person has asked for the loss
 // of its records, so they get a period too.
@@ -38,12 +37,12 @@ import type { BucketCalls } from './bucket-calls.ts';
 import type { InvalidationStore } from './invalid/invalidation-store.ts';
 import type { PointCatalog } from './points/point-catalog.ts';
 import {
-  type Sweep,
+  type Cleanup,
   followRemovals,
-  afterSweep,
+  afterCleanup,
   isWithinPeriod,
   isUnknownTopicFolder,
-} from './rules/sweeps.ts';
+} from './rules/cleanups.ts';
 
 export interface RemovedObjectsOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
@@ -71,7 +70,7 @@ export class RemovedObjects {
   /** The prefixes of unknown topics at the last listing. Empty unless this node is the active controller. */
   unknownPrefixes: readonly string[] = [];
   readonly #options: RemovedObjectsOptions;
-  readonly #sweeps = new Map<TopicId, Sweep>();
+  readonly #cleanups = new Map<TopicId, Cleanup>();
   /** The time of the next search for unknown prefixes. Undefined while this node is not active. */
   #surveyAt: number | undefined;
   #isBusy = false;
@@ -89,23 +88,23 @@ export class RemovedObjects {
     const { metadata, config, isActive } = this.#options;
     if (this.#isBusy) return undefined;
     if (!isActive()) {
-      this.#sweeps.clear();
+      this.#cleanups.clear();
       this.unknownPrefixes = [];
       this.#surveyAt = undefined;
       return undefined;
     }
     const now = this.#now;
     // The delay lets the last uploads arrive.
-    followRemovals(this.#sweeps, removalsIn(metadata.image()), now + config().logSegmentDeleteDelayMs);
+    followRemovals(this.#cleanups, removalsIn(metadata.image()), now + config().logSegmentDeleteDelayMs);
     this.#surveyAt ??= now + bucketLimits.lateRequestMs;
-    const due = [...this.#sweeps.values()].filter((sweep) => sweep.dueAt <= now);
+    const due = [...this.#cleanups.values()].filter((cleanup) => cleanup.dueAt <= now);
     return due.length > 0 || this.#surveyAt <= now ? this.#run(due) : undefined;
   }
 
-  async #run(due: readonly Sweep[]): Promise<void> {
+  async #run(due: readonly Cleanup[]): Promise<void> {
     this.#isBusy = true;
-    for (const sweep of due)
-      if (!(await this.#succeeds(() => this.#sweep(sweep)))) sweep.dueAt = this.#now + retryMs;
+    for (const cleanup of due)
+      if (!(await this.#succeeds(() => this.#cleanUp(cleanup)))) cleanup.dueAt = this.#now + retryMs;
     if (this.#surveyAt! <= this.#now) {
       const isDone = await this.#succeeds(() => this.#findUnknown());
       this.#surveyAt = this.#now + (isDone ? bucketLimits.lateRequestMs : retryMs);
@@ -140,15 +139,15 @@ export class RemovedObjects {
     return restoreStateOf(metadata.image()).begun > 0 && (await catalog.has(topicId));
   }
 
-  async #sweep(sweep: Sweep): Promise<void> {
+  async #cleanUp(cleanup: Cleanup): Promise<void> {
     const { calls, controller, metadata, ports } = this.#options;
-    const { topicId, cause } = sweep;
-    if (sweep.stage === 'noting') {
-      await this.#noteKept(sweep);
-      sweep.stage = 'first';
+    const { topicId, cause } = cleanup;
+    if (cleanup.stage === 'noting') {
+      await this.#noteKept(cleanup);
+      cleanup.stage = 'first';
     }
     if (cause === purged && (await this.#isInPoint(topicId))) {
-      sweep.dueAt = this.#now + this.#options.config().caudalRemoteIntervalMs;
+      cleanup.dueAt = this.#now + this.#options.config().caudalRemoteIntervalMs;
       return;
     }
     const isKept = await this.#keptObjects(topicId);
@@ -163,7 +162,7 @@ export class RemovedObjects {
         );
         await calls.delete(key, cause === purged ? 'topic-deleted' : 'folded');
       });
-    for await (const page of this.#removedObjects(sweep)) {
+    for await (const page of this.#removedObjects(cleanup)) {
       const due = page.filter((object) => !isKept(object));
       await processInParallel(due, () => deletionsInFlight, remove);
       result.deleted += due.length;
@@ -174,14 +173,18 @@ export class RemovedObjects {
         topicId,
         objects: result.deleted,
       });
-    const { endsNote, restMs } = afterSweep(sweep.stage, result, this.#options.config().caudalKeptRecordsMs);
+    const { endsNote, restMs } = afterCleanup(
+      cleanup.stage,
+      result,
+      this.#options.config().caudalKeptRecordsMs,
+    );
     if (endsNote) await controller.propose('endRemovals', [{ topicId, cause }]);
-    sweep.stage = 'repeated';
-    sweep.dueAt = this.#now + restMs;
+    cleanup.stage = 'repeated';
+    cleanup.dueAt = this.#now + restMs;
   }
 
   /**
-   * Writes the notes of replaced topics that their sweeps have not written yet, so that a list of kept records has them at once. Any broker
+   * Writes the notes of replaced topics that their cleanups have not written yet, so that a list of kept records has them at once. Any broker
    * may call it. A `name` of null selects all such topics. Rejects with ObjectStoreError.
    */
   async noteReplaced(name: string | null): Promise<void> {

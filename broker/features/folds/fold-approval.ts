@@ -7,21 +7,20 @@ import type { ReaderDependencies } from '../protection/reader-dependencies.ts';
 import { readersOf } from '../protection/reader-lookup.ts';
 import { needsApproval, unapprovedError } from './rules/streams-approval.ts';
 
-/** Undefined if the request may go to the controller. */
-export async function approvalProblem(
+export async function checkApproval(
   dependencies: ReaderDependencies,
   request: FoldPartitionsRequest,
   mayDescribe: (groupId: string) => boolean,
-): Promise<ApiError | undefined> {
+): Promise<'approved' | ApiError> {
   const { name, count } = request;
   const topic = dependencies.metadata.image().topics.visibleByName.get(name);
   if (topic === undefined) return apiError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${name} does not exist.`);
-  if (!needsApproval(topic.fold, count)) return undefined;
+  if (!needsApproval(topic.fold, count)) return 'approved';
   const lookup = await readersOf(dependencies, name);
   if (lookup.kind === 'unavailable')
     return apiError(
       'COORDINATOR_NOT_AVAILABLE',
       `The groups of ${name} are not known: ${lookup.reason}. Try again.`,
     );
-  return unapprovedError(request, lookup.readers, mayDescribe);
+  return unapprovedError(request, lookup.readers, mayDescribe) ?? 'approved';
 }

@@ -42,9 +42,9 @@ export async function receiveAnnouncement(
     return { errorCode: errorCode.INVALID_REQUEST };
   if (!leadsAll(dependencies, shards)) return { errorCode: errorCode.NOT_COORDINATOR };
   const answers = await groups.askAll('announce', request);
-  const refusal =
+  const outcome =
     answers instanceof CoordinatorRefusal ? answers : await storeShareLosses(dependencies, expiries);
-  return { errorCode: refusal?.errorCode ?? errorCode.NONE };
+  return { errorCode: outcome === 'committed' ? errorCode.NONE : outcome.errorCode };
 }
 
 /** `stored`: all coordinators have stored the change. */

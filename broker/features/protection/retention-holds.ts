@@ -49,7 +49,7 @@ export class RetentionHolds {
   /** One for each topic and group. */
   readonly warnings: Map<string, HoldWarning> = new Map();
   readonly #dependencies: ReaderDependencies;
-  readonly #offsets = new Map<string, GroupOffsets | undefined>();
+  readonly #offsets = new Map<string, GroupOffsets | 'coordinator-away'>();
   readonly #isFull = new Map<BrokerId, boolean>();
 
   constructor(dependencies: ReaderDependencies) {
@@ -77,28 +77,28 @@ export class RetentionHolds {
   ): Promise<GroupHold> {
     if (freesDisk && (await this.lacksSpace(topic, partition))) return 'disk-full';
     if (!this.#offsets.has(group)) this.#offsets.set(group, await this.#askOffsets(group));
-    const offsets = this.#offsets.get(group);
-    if (offsets === undefined) return 'coordinator-away';
+    const offsets = this.#offsets.get(group)!;
+    if (offsets === 'coordinator-away') return offsets;
     const offset =
       offsets.size > 0
         ? (offsets.get(`${topic.id}/${partition}`) ?? -1)
         : await this.#askStartOffset(group, topic, partition);
-    if (offset === undefined) return 'coordinator-away';
+    if (offset === 'coordinator-away') return offset;
     return offset < 0 ? 'no-commits' : offset;
   }
 
-  /** A group without committed offsets may be a share group. Resolves to undefined if its share coordinator does not respond. */
+  /** A group without committed offsets may be a share group. */
   async #askStartOffset(
     groupId: string,
     { id: topicId }: HostedTopic,
     partition: number,
-  ): Promise<number | undefined> {
+  ): Promise<number | 'coordinator-away'> {
     if (!this.#dependencies.metadata.image().topics.visibleByName.has(shareStateTopicName)) return -1;
     const summary = await summaryOf(this.#dependencies, { groupId, topicId, partition });
     if (summary.errorCode === errorCode.NONE) return summary.startOffset;
     // Otherwise each partition of the group would wait in this pass.
-    this.#offsets.set(groupId, undefined);
-    return undefined;
+    this.#offsets.set(groupId, 'coordinator-away');
+    return 'coordinator-away';
   }
 
   /** True if the disk of a replica is nearly full. */
@@ -117,8 +117,7 @@ export class RetentionHolds {
     );
   }
 
-  /** Resolves to undefined if the coordinator does not respond. */
-  async #askOffsets(groupId: string): Promise<GroupOffsets | undefined> {
+  async #askOffsets(groupId: string): Promise<GroupOffsets | 'coordinator-away'> {
     const { brokerId, calls, groups, metadata } = this.#dependencies;
     const offsets = new Map<string, number>();
     const shard = metadata.image().topics.visibleByName.get(offsetsTopicName)?.partitions[
@@ -127,7 +126,7 @@ export class RetentionHolds {
     if (shard === undefined) return offsets;
     if (shard.leader === brokerId) {
       const answer = await groups.ask(groupId, 'fetchOffsets', { groupId, topics: null });
-      if (answer instanceof CoordinatorRefusal) return undefined;
+      if (answer instanceof CoordinatorRefusal) return 'coordinator-away';
       for (const { topicId, partitions } of answer.topics)
         for (const { partition, offset } of partitions)
           offsets.set(`${topicId}/${partition}`, Number(offset));
@@ -135,7 +134,7 @@ export class RetentionHolds {
     }
     const request = offsetFetchRequest({ groups: [offsetFetchRequestGroup({ groupId, topics: null })] });
     const answer = (await calls.askOther(shard.leader, offsetFetchApi, request))?.groups[0];
-    if (answer?.errorCode !== errorCode.NONE) return undefined;
+    if (answer?.errorCode !== errorCode.NONE) return 'coordinator-away';
     for (const { topicId, partitions } of answer.topics)
       for (const one of partitions)
         offsets.set(`${topicId}/${one.partitionIndex}`, Number(one.committedOffset));

@@ -32,11 +32,11 @@ export async function shareReadersOf(
   return readers.every((reader) => reader !== undefined) ? readers : unavailable();
 }
 
-/** Stores what the share groups of this coordinator lose by the expiries. Resolves to undefined when that is committed. */
+/** Stores what the share groups of this coordinator lose by the expiries. */
 export async function storeShareLosses(
   dependencies: ReaderDependencies,
   expiries: readonly Expiry[],
-): Promise<CoordinatorRefusal | undefined> {
+): Promise<'committed' | CoordinatorRefusal> {
   const { groups } = dependencies;
   const expiring = partitionsOf(
     expiries.map(({ topicId, partition }) => ({ topicId, partitions: [partition] })),
@@ -51,5 +51,5 @@ export async function storeShareLosses(
     if (startOffsets === undefined) return unavailable();
     return groups.ask(groupId, 'shareLosses', { groupId, expiries, startOffsets });
   });
-  return refusals.find((refusal) => refusal instanceof CoordinatorRefusal);
+  return refusals.find((refusal) => refusal instanceof CoordinatorRefusal) ?? 'committed';
 }

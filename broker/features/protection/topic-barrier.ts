@@ -115,7 +115,7 @@ export class TopicBarrier {
     const predecessors = this.#predecessorsOf((mayEnd ? this.#held : highWatermarks).keys());
     if (predecessors.length === 0) return;
     const readers = await this.#awaitedReaders();
-    if (readers === undefined || this.#isClosed) return;
+    if (readers === 'coordinator-away' || this.#isClosed) return;
     const positions = predecessors.map((partition) => ({
       partition,
       offset: slowestOffset(readers, partition),
@@ -154,10 +154,12 @@ export class TopicBarrier {
     return this.#topic.image.partitions[0]?.leader === this.#dependencies.brokerId;
   }
 
-  /** Resolves to undefined while a coordinator is away. */
-  async #awaitedReaders(): Promise<BarrierReader[] | undefined> {
+  async #awaitedReaders(): Promise<BarrierReader[] | 'coordinator-away'> {
     const lookup = await readersOf(this.#dependencies, this.#topic.name);
-    if (lookup.kind === 'unavailable') return void (this.#obstacle = lookup.reason);
+    if (lookup.kind === 'unavailable') {
+      this.#obstacle = lookup.reason;
+      return 'coordinator-away';
+    }
     const recentMs = this.barrier.sinceMs - this.#topic.config.caudalOrderingTimeoutMs;
     return awaitedReaders(lookup.readers, recentMs);
   }

@@ -28,7 +28,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a coordinator that is away has no groups',
     file: 'broker/features/protection/topic-barrier.ts',
-    find: 'return void (this.#obstacle = lookup.reason);',
+    find: "return 'coordinator-away';",
     replace: 'return [];',
     expects: /a group reads the records of a key out of order/,
     words: ['growth'],

@@ -7,7 +7,7 @@
 //
 // The cluster stays superseded until step 3, so it deletes nothing before. After a failure, the same command repeats all steps.
 //
-// An *owner* names the cluster that may change the bucket, and its *generation* counts the takeovers (`broker/features/bucket/rules/point-key.ts`).
+// See `docs/internals/object-storage.md#the-owner-of-a-bucket`.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';

@@ -31,6 +31,8 @@ export interface LastPointOptions {
   readonly waitMs: number;
 }
 
+type LastPointOutcome = { readonly kind: 'written' } | { readonly kind: 'failed'; readonly reason: string };
+
 const pollMs = 100;
 /**
  * The timeout of a request to the controller. It is long enough for an election. After it, the other brokers have
@@ -65,15 +67,16 @@ export class LastPoint {
   /** Resolves when the point is written, when it has failed, or after `waitMs`. */
   async take(): Promise<void> {
     const { ports, metadata, bucketProblem } = this.#options;
-    const problem = bucketProblem() ?? (await this.#askAndWait());
+    const problem = bucketProblem();
+    const outcome: LastPointOutcome =
+      problem === undefined ? await this.#askAndWait() : { kind: 'failed', reason: problem };
     const { number, failedPartitions } = restoreStateOf(metadata.image());
-    if (problem === undefined)
+    if (outcome.kind === 'written')
       ports.logger.info('the last restore point is written', { number, failedPartitions });
-    else ports.logger.warn('the broker stops without a last restore point', { reason: problem });
+    else ports.logger.warn('the broker stops without a last restore point', { reason: outcome.reason });
   }
 
-  /** Resolves to the reason if no point was written. */
-  async #askAndWait(): Promise<string | undefined> {
+  async #askAndWait(): Promise<LastPointOutcome> {
     const { ports, metadata, pause, waitMs } = this.#options;
     const end = ports.clock.monotonic() + waitMs;
     // `wanted` is the number of the point that this broker has asked for. Once it is known, the loop only polls.
@@ -86,7 +89,8 @@ export class LastPoint {
       wanted ??= answer?.asked;
       const isWritten = wanted !== undefined && (answer ?? restoreStateOf(metadata.image())).number >= wanted;
       const isPending = answer !== undefined && answer.asked > answer.number;
-      if (!isPending || ports.clock.monotonic() >= end) return isWritten ? undefined : reasonOf(answer);
+      if (!isPending || ports.clock.monotonic() >= end)
+        return isWritten ? { kind: 'written' } : { kind: 'failed', reason: reasonOf(answer) };
       await pause(pollMs);
     }
   }

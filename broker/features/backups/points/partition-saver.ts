@@ -1,5 +1,5 @@
 // Saves one partition that this broker leads for a restore point. A tiered partition first uploads its stable records as objects.
-// The committed batches that no object has are then written to the bucket unchanged, as *point files*.
+// The committed batches that no object has are then written to the bucket unchanged, as point files.
 //
 // For example, the high watermark is 500, and a transaction is open from 400 on. Objects get the offsets below 400, and a point file
 // gets 400 to 499. The files of the last point are reused, so an idle partition makes no request.

@@ -32,6 +32,7 @@ import { PointSurvey, type SurveyContext } from './point-survey.ts';
 import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 import { checkPointFiles, type FileCheck } from '../../bucket/points/file-check.ts';
 import { mapInSteps } from '../../../../common/protocol/steps/steps.ts';
+import type { WritePermission } from '../../bucket/rules/bucket-access.ts';
 
 export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'> {
   readonly controller: ControllerGate;
@@ -47,8 +48,7 @@ export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'>
    */
   readonly review: InvalidReview;
   readonly isActive: () => boolean;
-  /** Waits until the cluster may write objects, or resolves to the reason why it cannot. */
-  readonly writeProblem: () => Promise<string | undefined>;
+  readonly untilWritable: () => Promise<WritePermission>;
 }
 
 /** The newest intact point, compared with a listing of the point files. */
@@ -137,8 +137,7 @@ export class PointDriver {
     if (ownership.problem?.reason !== 'superseded' || adopts <= begun) return points;
     await ownership.listAgain();
     const image = metadata.image();
-    // A *rival* runs on a copy of this cluster's data folders. Its key in the bucket, its *term*, may be gone now: withdrawn by the rival,
-    // or deleted by a person.
+    // The rival may have withdrawn its term, or a person may have deleted it.
     if (ownership.ownsPoints && ownership.rival === undefined) return points;
     if (hasOlderDisks(image, points) || ownership.rival !== undefined)
       throw new PointError(
@@ -160,12 +159,14 @@ export class PointDriver {
    * bytes. Such a point does not count, and the next one reuses its point files.
    */
   async #take(): Promise<'written' | 'unsafe'> {
-    const { ports, store, ownership, writeProblem, configs, metadata } = this.#options;
+    const { ports, store, ownership, untilWritable, configs, metadata } = this.#options;
     const points = await this.#listAsOwner();
     // The listing shows whether this cluster still owns the bucket. If it does not, `judge` sets `ownership.problem`.
     ownership.judge(points);
-    const problem = ownership.ownsPoints ? await writeProblem() : ownership.problem?.message;
-    if (problem !== undefined) throw new PointError(problem);
+    if (ownership.ownsPoints) {
+      const permission = await untilWritable();
+      if (permission.kind === 'refused') throw new PointError(permission.reason);
+    } else if (ownership.problem !== undefined) throw new PointError(ownership.problem.message);
     const { owner, ownerSinceMs, begun, timeMs: lastTimeMs } = this.#state;
     const number = begun + 1;
     await this.#note(begun, { begun: number });

@@ -86,7 +86,10 @@ export class RestorePoints {
       pause: (ms) => calls.pause(ms),
       // The feature level `caudal.remote.version` is raised before the first write. The controller refuses that while a
       // node of the cluster cannot read objects.
-      writeProblem: async () => (await tiered.bucket.feature.raiseNow()) ?? this.terms.untilHeld(),
+      untilWritable: async () => {
+        const permission = await tiered.bucket.feature.raiseNow();
+        return permission.kind === 'granted' ? this.terms.untilHeld() : permission;
+      },
     });
     this.otherClusters = new OtherClusters({
       ...options,

@@ -2,8 +2,7 @@
 //
 // - The active controller sends SavePartitions to the leaders while it takes a restore point. To *save* a partition
 //   means to put its committed records into the bucket, and to return its offsets (`partition-saver.ts`).
-// - A *round* is one pass of the controller over the partitions of a point. It begins another round if a partition was
-//   removed or a topic began to shrink meanwhile, because the earlier results no longer fit the metadata.
+// - Each request names its round (`point-survey.ts`).
 
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

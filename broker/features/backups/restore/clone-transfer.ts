@@ -7,12 +7,12 @@ import { objectKey, partitionPrefix } from '../../bucket/rules/object-key.ts';
 import { imageOf } from '../../bucket/rules/point-format.ts';
 import { pointFileKey } from '../../bucket/rules/point-key.ts';
 import {
-  firstVariantAt,
-  objectVariant,
-  pointFileVariant,
-  withoutVariant,
-  variantOf,
-  withVariants,
+  firstNonceAt,
+  objectWithNonce,
+  pointFileWithNonce,
+  withoutNonce,
+  nonceOf,
+  withNonces,
 } from '../rules/restore/clone-keys.ts';
 import { nameIn, type PlanDraft, type RestorePlan, withArrivedObjects } from '../rules/restore/plan-draft.ts';
 import type { ValidObject } from '../rules/saved-log.ts';
@@ -35,7 +35,7 @@ interface OriginFile {
   readonly bytes: number;
   readonly crc: number;
   /** A key for the file in the bucket of the clone (`../rules/restore/clone-keys.ts`). */
-  readonly ownKey: (variant: number) => string;
+  readonly ownKey: (nonce: number) => string;
 }
 
 /** An object of 64 MiB is in memory twice, so few large files are transferred at once. */
@@ -97,7 +97,7 @@ export class CloneTransfer {
     return {
       ...file,
       key: pointFileKey(this.#draft.chosen.clusterId, saved, file),
-      ownKey: (variant) => pointFileKey(this.#clusterId, saved, pointFileVariant(file, variant)),
+      ownKey: (nonce) => pointFileKey(this.#clusterId, saved, pointFileWithNonce(file, nonce)),
     };
   }
 
@@ -108,18 +108,18 @@ export class CloneTransfer {
       'copies',
       partitions.map(({ files }) => files.bytes),
     );
-    // The verified variant of each file, or 0.
-    const variants = new Map(partitions.map((saved) => [saved, new Uint32Array(saved.files.length)]));
-    const isMissing = ({ saved, at }: NamedFile): boolean => variants.get(saved)![at] === 0;
+    // The verified nonce of each file, or 0.
+    const nonces = new Map(partitions.map((saved) => [saved, new Uint32Array(saved.files.length)]));
+    const isMissing = ({ saved, at }: NamedFile): boolean => nonces.get(saved)![at] === 0;
     const onArrived = (one: NamedFile, key: string): void => {
       if (isMissing(one)) this.#doneBytes += one.file.bytes;
-      variants.get(one.saved)![one.at] = variantOf(key);
+      nonces.get(one.saved)![one.at] = nonceOf(key);
     };
     const named = new NamedFiles(this.#clusterId, partitions);
     await this.#target.visitPointFiles((present) =>
       processInParallel(present, filesInFlight, async ({ key }) => {
         const one = named.atEndOf(key);
-        if (one === undefined || !isMissing(one) || this.#originFile(one).ownKey(variantOf(key)) !== key)
+        if (one === undefined || !isMissing(one) || this.#originFile(one).ownKey(nonceOf(key)) !== key)
           return;
         if (await this.#keepIfIntact(key, one.file)) onArrived(one, key);
       }),
@@ -134,8 +134,7 @@ export class CloneTransfer {
       onArrived(one, key);
     });
     const lists: PointFileList[] = [];
-    for (const [{ files }, own] of variants)
-      lists.push(await this.#target.inSlices(withVariants(files, own)));
+    for (const [{ files }, own] of nonces) lists.push(await this.#target.inSlices(withNonces(files, own)));
     return lists;
   }
 
@@ -175,20 +174,20 @@ export class CloneTransfer {
       from: Math.min(...ends) - 1,
       end: Math.max(...ends),
     });
-    const present = Map.groupBy(listed, ({ key }) => withoutVariant(key));
+    const present = Map.groupBy(listed, ({ key }) => withoutNonce(key));
     // `twins` are uploads of the same bytes, so one is enough.
     const transfer = async (twins: readonly ValidObject[]): Promise<boolean> => {
       const { object } = twins[0]!;
-      const ownKey = (variant: number): string => objectKey(prefix, objectVariant(object, variant));
+      const ownKey = (nonce: number): string => objectKey(prefix, objectWithNonce(object, nonce));
       const file = { bytes: sizeOf(twins[0]!), crc: object.crc, ownKey };
-      for (const { key } of present.get(withoutVariant(ownKey(0))) ?? [])
+      for (const { key } of present.get(withoutNonce(ownKey(0))) ?? [])
         if (await this.#keepIfIntact(key, file)) return true;
       for (const twin of twins)
         if ((await this.#copy({ ...file, key: twin.object.key })) !== undefined) return true;
       return false;
     };
     const arrived: ValidObject['object'][] = [];
-    const distinct = Map.groupBy(page, ({ object }) => withoutVariant(object.key)).values();
+    const distinct = Map.groupBy(page, ({ object }) => withoutNonce(object.key)).values();
     await processInParallel(distinct, filesInFlight, async (twins) => {
       if (await transfer(twins)) arrived.push(twins[0]!.object);
       this.#doneBytes += twins.length * sizeOf(twins[0]!);
@@ -212,7 +211,7 @@ export class CloneTransfer {
   /** Resolves to the verified key in the clone, or to undefined if the origin no longer has the file intact. */
   #copy({ key, bytes, crc, ownKey }: OriginFile): Promise<string | undefined> {
     const { chosen, writer } = this.#draft;
-    const first = firstVariantAt(writer.sinceMs);
+    const first = firstNonceAt(writer.sinceMs);
     return this.#withMemory(bytes, async () => {
       const content = await this.#origin.pointsOf(chosen.clusterId).readFile(key, bytes, crc);
       return content && this.#target.writeFile((attempt) => ownKey(first + attempt), content, crc);

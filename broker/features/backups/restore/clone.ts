@@ -1,4 +1,4 @@
-// Makes a new cluster from the restore point of another one, whose bucket it only reads. That *origin* may be alive: it is not
+// Makes a new cluster from the restore point of another one, whose bucket it only reads. That origin may be alive: it is not
 // disturbed, and it may delete objects and points at any time.
 //
 // A *clone* has its own cluster id, and shares no object with its origin:

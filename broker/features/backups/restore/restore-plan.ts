@@ -1,4 +1,4 @@
-// Makes the *plan* of a restore: the restore point from which all brokers download, so that their replicas are equal.
+// Makes the plan of a restore. See `docs/internals/object-storage.md#a-restore`.
 //
 //   readOrigin   reads the point that the user has chosen
 //   draftPlan    compares it with the objects and point files in the bucket; `../rules/restore/plan-draft.ts` decides the rest

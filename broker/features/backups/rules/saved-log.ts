@@ -3,8 +3,7 @@
 //   startOffset                    filesOffset              endOffset
 //        |  objects of tiered storage   |    point files        |
 //
-// An offset of an object is *valid* if the saved log has it in the leader epoch of that object. For example, an object of epoch 5 has
-// the offsets 100 to 199, and the log begins epoch 6 at 150. Only the offsets 100 to 149 are valid.
+// `broker/features/bucket/rules/valid-offsets.ts` decides which offsets of an object are valid.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { ObjectBlock } from '../../bucket/rules/object-format.ts';

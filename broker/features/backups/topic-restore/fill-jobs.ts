@@ -19,7 +19,7 @@ import {
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import { RestoreError } from '../restore/restore-run.ts';
-import { type FillContext, FillInterrupted, type FillOrder, PartitionFill } from './partition-fill.ts';
+import { type FillContext, FillInterrupted, type FillTask, PartitionFill } from './partition-fill.ts';
 import { continued } from './topic-plan.ts';
 import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 
@@ -99,26 +99,26 @@ export class FillJobs {
     return saved;
   }
 
-  #jobOf(order: FillOrder): FillJob {
-    const known = this.#jobs.get(order.leader);
+  #jobOf(task: FillTask): FillJob {
+    const known = this.#jobs.get(task.leader);
     if (known !== undefined && known.state !== 'interrupted') return known;
     const job: FillJob = { state: 'running', problem: known?.problem, ended: Promise.resolve() };
-    job.ended = this.#run(job, order);
-    this.#jobs.set(order.leader, job);
+    job.ended = this.#run(job, task);
+    this.#jobs.set(task.leader, job);
     this.#context.tiered.track(job.ended);
     return job;
   }
 
-  async #run(job: FillJob, order: FillOrder): Promise<void> {
+  async #run(job: FillJob, task: FillTask): Promise<void> {
     try {
-      await new PartitionFill(this.#context, order).run();
+      await new PartitionFill(this.#context, task).run();
       job.state = 'filled';
       job.problem = undefined;
     } catch (error) {
       if (![RestoreError, FillInterrupted, ObjectStoreError, DiskError].some((kind) => error instanceof kind))
         throw error;
       job.state = error instanceof RestoreError ? 'failed' : 'interrupted';
-      job.problem = { text: (error as Error).message, highWatermark: order.leader.highWatermark };
+      job.problem = { text: (error as Error).message, highWatermark: task.leader.highWatermark };
     }
   }
 }

@@ -35,7 +35,7 @@ export interface FillContext {
   readonly filling: ConcurrencyLimit;
 }
 
-export interface FillOrder {
+export interface FillTask {
   readonly topic: HostedTopic;
   readonly leader: PartitionLeader;
   readonly offsets: RestoredOffsets;
@@ -59,20 +59,20 @@ const pollMs = 100;
 
 export class PartitionFill {
   readonly #context: FillContext;
-  readonly #order: FillOrder;
+  readonly #task: FillTask;
   /** The end of the log, as this fill has left it. */
   #next: number;
 
-  constructor(context: FillContext, order: FillOrder) {
+  constructor(context: FillContext, task: FillTask) {
     this.#context = context;
-    this.#order = order;
-    this.#next = order.leader.stored.log.logEndOffset;
+    this.#task = task;
+    this.#next = task.leader.stored.log.logEndOffset;
   }
 
   /** Resolves when all in-sync replicas have the partition. Rejects with FillInterrupted, RestoreError, ObjectStoreError and DiskError. */
   async run(): Promise<void> {
     const { bucket, filling } = this.#context;
-    const { leader, offsets, origin } = this.#order;
+    const { leader, offsets, origin } = this.#task;
     const { startOffset, endOffset } = offsets;
     const from = Math.max(this.#next, startOffset);
     if (from < endOffset)
@@ -98,7 +98,7 @@ export class PartitionFill {
   }
 
   async #appendRun(bytes: Uint8Array, { end, outcomes }: SavedRun): Promise<void> {
-    const { leader, offsets } = this.#order;
+    const { leader, offsets } = this.#task;
     let stepBytes = 0;
     for (let at = 0; at < bytes.length && batchBaseOffset(bytes, at) < end; at += batchBytes(bytes, at)) {
       const batch = bytes.subarray(at, at + batchBytes(bytes, at));
@@ -121,13 +121,13 @@ export class PartitionFill {
 
   /** Appends empty batches up to the offset `end`. */
   #fillGap(end: number, timestamp: number): void {
-    const gap = { from: this.#next, end, timestamp, leaderEpoch: this.#order.leader.leaderEpoch };
+    const gap = { from: this.#next, end, timestamp, leaderEpoch: this.#task.leader.leaderEpoch };
     for (const batch of emptyBatches(gap, this.#context.bucket.ports.crc32c)) this.#append(batch);
   }
 
   /** Aborts the open transactions. No coordinator knows them, so nobody else would end them. */
   #abortTransactions(): void {
-    const { leader } = this.#order;
+    const { leader } = this.#task;
     const { clock, crc32c } = this.#context.bucket.ports;
     const open = [...leader.stored.log.producers.entries()].filter((one) => one.currentTxnFirstOffset >= 0);
     for (const { producerId, producerEpoch, coordinatorEpoch } of open) {
@@ -144,7 +144,7 @@ export class PartitionFill {
    */
   #append(batch: Uint8Array): void {
     const { replicas } = this.#context;
-    const { topic, leader, offsets } = this.#order;
+    const { topic, leader, offsets } = this.#task;
     this.#requireLeader();
     assert(isRestoring(topic.image), 'a restore writes only to its hidden topic');
     assert(batchBaseOffset(batch, 0) === this.#next, 'a restored batch continues the log');
@@ -156,7 +156,7 @@ export class PartitionFill {
   /** Waits for the in-sync replicas. Then it deletes the empty batches before the start. */
   async #commit(): Promise<void> {
     const { replicas, tiered } = this.#context;
-    const { leader, offsets } = this.#order;
+    const { leader, offsets } = this.#task;
     this.#requireLeader();
     const acknowledged = committed(leader, this.#next as Offset);
     for (;;) {
@@ -180,7 +180,7 @@ export class PartitionFill {
    */
   async #awaitUploads(): Promise<void> {
     const { tiered } = this.#context;
-    const { leader } = this.#order;
+    const { leader } = this.#task;
     await this.#until(() => {
       const objects = tiered.objectManagerOf(leader);
       const bytesMax = tiered.isDiskFilling ? scarcePendingBytesMax : bucketLimits.restoredPendingBytesMax;
@@ -201,7 +201,7 @@ export class PartitionFill {
   }
 
   #requireLeader(): void {
-    const { leader } = this.#order;
+    const { leader } = this.#task;
     if (!leader.isWritable || this.#context.tiered.calls.isClosed)
       throw new FillInterrupted('its leader has changed, or cannot write');
     if (leader.isUnderMinIsr()) throw new FillInterrupted('too few replicas are in sync');

@@ -1,8 +1,8 @@
 // Finds the point files of inherited restore points whose records this cluster has removed, so that they appear among the kept records.
 //
 // - A point is *inherited* if another owner of the bucket has written it (`broker/features/bucket/rules/inheritance.ts`).
-// - A *point file* is a file of a restore point with batches that no object of tiered storage has. Its key has no time, so one point file of a
-//   partition is downloaded to see whether retention has expired the records.
+// - The key of a point file has no time. So one point file of a partition is downloaded to see whether
+//   retention has expired the records.
 
 import { batchBytes, batchHeader } from '../../../../common/protocol/record-batch.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';

@@ -1,7 +1,6 @@
 // The log line about invalid objects. The leader of their partition writes it when it finds them, and the active controller after a restore point.
 //
-// An object is *invalid* if an unclean election or a restore has removed its records from the log. The bucket keeps it
-// until `untilMs`, so that an administrator can export the records.
+// See `docs/internals/histories.md`.
 
 import type { Logger } from '../../../../common/port/logger.ts';
 import { isoTime } from '../rules/iso-time.ts';

@@ -5,10 +5,7 @@
 // For example, a transaction has records at 490 and 510, and commits at 520. A restore ends the log at 500, and aborts the record at 490.
 // The export has both records. The code calls those below 500 the *first records*.
 //
-// - `docs/internals/histories.md` explains invalidations and invalid objects.
-// - A *point file* is a file of a restore point with batches that no object of tiered storage has.
-// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
+// See `docs/internals/histories.md`.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import type { KeptOutcome } from '../../../../common/protocol/kept/kept-outcome.ts';

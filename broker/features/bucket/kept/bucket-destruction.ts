@@ -4,8 +4,8 @@
 // - records of the newest restore point of its topic, whose restore would then fail, or
 // - kept records that the request has not named.
 //
-// An *object* has uploaded batches of a tiered topic, and is deleted. A *point file* has batches of a restore point. It is replaced by an empty
-// file, because older points still name it (`withoutDestroyed`).
+// An object is deleted. A point file is replaced by an empty file, because older points still name it
+// (`withoutDestroyed`).
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type {
@@ -33,6 +33,8 @@ export interface DestructionContext {
   readonly calls: BucketCalls;
 }
 
+type FileOutcome = { readonly kind: 'destroyed' } | { readonly kind: 'stays'; readonly reason: string };
+
 const attempts = 3;
 const changesInFlight = 8;
 
@@ -58,23 +60,22 @@ function objectObstacle(
   );
 }
 
-/** Resolves to the obstacle, if there is one. */
 async function destroyFile(
   context: DestructionContext,
   request: DestroyKeptRecordsRequest,
   { key, stored }: InvalidObject,
-): Promise<string | undefined> {
+): Promise<FileOutcome> {
   const { calls } = context;
   try {
-    return await calls.retry(attempts, async () => {
+    return await calls.retry(attempts, async (): Promise<FileOutcome> => {
       const obstacle = stored.kind === 'object' ? objectObstacle(context, request, stored.object) : undefined;
-      if (obstacle !== undefined) return obstacle;
+      if (obstacle !== undefined) return { kind: 'stays', reason: obstacle };
       await (stored.kind === 'object' ? calls.delete(key, 'kept-destroyed') : calls.put(key, [], 0));
-      return undefined;
+      return { kind: 'destroyed' };
     });
   } catch (error) {
     if (!(error instanceof ObjectStoreError)) throw error;
-    return `the bucket fails (${error.code})`;
+    return { kind: 'stays', reason: `the bucket fails (${error.code})` };
   }
 }
 
@@ -91,18 +92,20 @@ export async function destroyInBucket(
     plan,
     points,
   });
+  const outcomes = new Map<string, FileOutcome>();
+  for (const [key, reason] of obstacles) outcomes.set(key, { kind: 'stays', reason });
   await processInParallel(
     files,
     () => changesInFlight,
-    async (one) => void obstacles.set(one.key, await destroyFile(context, request, one)),
+    async (one) => void outcomes.set(one.key, await destroyFile(context, request, one)),
   );
-  const byId = new Map(entries.map(({ id, objects }) => [id, objects.map(({ key }) => obstacles.get(key))]));
+  const byId = new Map(entries.map(({ id, objects }) => [id, objects.map(({ key }) => outcomes.get(key)!)]));
   return Array.from(new Set(request.entries.map(({ id }) => id)), (id) => {
     const results = byId.get(id) ?? [];
     return {
       id,
-      hasDestroyed: results.includes(undefined),
-      obstacle: results.find((one) => one !== undefined) ?? null,
+      hasDestroyed: results.some(({ kind }) => kind === 'destroyed'),
+      obstacle: results.find((one) => one.kind === 'stays')?.reason ?? null,
     };
   });
 }

@@ -32,6 +32,7 @@ import type { BrokerPorts } from '../../../ports.ts';
 import { type ControllerGate, ProposalError } from '../../../host/controller/controller-gate.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
 import type { BucketLink } from '../bucket-link.ts';
+import type { WritePermission } from '../rules/bucket-access.ts';
 import { epochSkipOf } from '../rules/epoch-skip.ts';
 
 export interface TermKeeperOptions {
@@ -91,8 +92,8 @@ export class TermKeeper {
     else if (this.#mayWork && this.#isDue) void this.#run(() => this.#work());
   }
 
-  /** Resolves when this node may change the bucket, or else to the reason why it may not. */
-  async untilHeld(): Promise<string | undefined> {
+  /** Waits until this node may change the bucket, or until a problem prevents that. */
+  async untilHeld(): Promise<WritePermission> {
     const { link, isActive } = this.#options;
     const { calls, check, ownership } = link;
     const failuresMax = (this.#failures?.count ?? 0) + attemptsPerWait;
@@ -101,10 +102,11 @@ export class TermKeeper {
       // The metadata still names a rival whose term is gone.
       const isOutdated = ownership.ownsPoints && ownership.rival === undefined;
       const problem = (isOutdated ? undefined : ownership.problem) ?? check.problem ?? failure;
-      if (problem !== undefined || !isActive()) return problem?.message ?? 'the controller has changed';
+      if (problem !== undefined || !isActive())
+        return { kind: 'refused', reason: problem?.message ?? 'the controller has changed' };
       await calls.pause(pollMs);
     }
-    return undefined;
+    return { kind: 'granted' };
   }
 
   async #run(work: () => Promise<unknown>): Promise<void> {

@@ -4,8 +4,8 @@
 // A server that ignores checksums may store wrong bytes, and a put that has timed out may take effect much later. It would replace a
 // verified file of its key. So each put of a point file has its own key on such a server, and `write` tells if a point can still be replaced.
 //
-// - A *point file* is a file of a restore point with batches that no object of tiered storage has.
-// - A `ListedPoint` has only the facts that a listing gives, such as the id and the time. `read` downloads the content.
+// A `ListedPoint` has only the facts that a listing gives, such as the id and the time. `read` downloads the
+// content.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import { ObjectStoreError, type ListedObject } from '../../../../common/port/object-store.ts';

@@ -11,6 +11,11 @@ export type BucketAccess =
   | 'read'
   | 'write';
 
+/** The outcome of a step that must succeed before a write to the bucket. */
+export type WritePermission =
+  | { readonly kind: 'granted' }
+  | { readonly kind: 'refused'; readonly reason: string };
+
 export interface BucketAccessFacts {
   /** The newest restore point of the last listing is one of this cluster. False before the first listing. */
   readonly ownsPoints: boolean;

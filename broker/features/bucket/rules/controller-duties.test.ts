@@ -9,7 +9,7 @@ import type { ListedInvalidation } from './invalidation.ts';
 import { pointId } from './point-key.ts';
 import { firstUnknownPointId, lastWrittenPointId, ownerProblemOf } from './point-owner.ts';
 import { planReview } from './review-plan.ts';
-import { afterSweep } from './sweeps.ts';
+import { afterCleanup } from './cleanups.ts';
 import { type ListedTerm, nextTermNumber, termDuty } from './term.ts';
 
 test('a cluster owns a bucket whose newest point is its last written one, or one that it has begun', () => {
@@ -75,14 +75,14 @@ test('a new term follows the open and the listed ones', () => {
   assert.equal(nextTermNumber(3, [], [termOf(4, 'asks')]), 5);
 });
 
-test('a removal note ends only when a repeated sweep finds nothing', () => {
+test('a removal note ends only when a repeated cleanup finds nothing', () => {
   for (const [stage, deleted, kept, ends] of [
     ['first', 0, 0, false],
     ['repeated', 1, 0, false],
     ['repeated', 0, 1, false],
     ['repeated', 0, 0, true],
   ] as const)
-    assert.equal(afterSweep(stage, { deleted, kept }, 1).endsNote, ends, `${stage} ${deleted} ${kept}`);
+    assert.equal(afterCleanup(stage, { deleted, kept }, 1).endsNote, ends, `${stage} ${deleted} ${kept}`);
 });
 
 test('an object expires with its last period, and an invalidation outlasts its objects and late puts', () => {

@@ -17,7 +17,7 @@ export interface PointsInBucket {
 export interface DestructionPlan {
   readonly files: InvalidObject[];
   /** The reasons why the other files stay, by key. */
-  readonly obstacles: Map<string, string | undefined>;
+  readonly obstacles: ReadonlyMap<string, string>;
 }
 
 /**
@@ -58,7 +58,7 @@ export function planDestruction(
     request,
     entries.flatMap(({ objects }) => objects),
   );
-  const obstacles = new Map<string, string | undefined>();
+  const obstacles = new Map<string, string>();
   const files = new Map<string, InvalidObject>();
   for (const { id, objects } of entries)
     for (const one of objects) {

@@ -1,6 +1,6 @@
 // Joins invalid objects into the entries that `caudal kept` and the metrics show, beside the entries of the disks.
 //
-// An object is *invalid* if it has records that have left their log. The bucket keeps it for the period of its invalidation.
+// See `docs/internals/histories.md`.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { keptUntil } from './invalidation.ts';

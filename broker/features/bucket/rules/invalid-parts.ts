@@ -1,15 +1,14 @@
 // Decides which records of an object or a point file are invalid.
 //
-// - An *invalidation* is a note in the bucket that records have left a log (`invalidation.ts`). Those records are *invalid*.
-// - A *point file* is a file of a restore point with batches that no object of tiered storage has.
+// See `docs/internals/histories.md`.
 //
 // For example, an object has the offsets 100 to 199. A mirror moves the log start to 120, and an unclean election ends the epoch at
-// 180. The object then has two parts that are kept: the *head* from 100 to 119, and the invalid records from 180 to 199.
+// 180. The object then has two parts that are kept: the log prefix from 100 to 119, and the invalid records from 180 to 199.
 
 import type { SavedPartitionFile } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { KeepingReason } from '../../../core/removal/reasons.ts';
 import {
-  headNoteOf,
+  logPrefixNoteOf,
   invalidationOf,
   type EpochRange,
   invalidFrom,
@@ -70,13 +69,13 @@ function keptHead(
   invalidOffset = Infinity,
 ): Omit<InvalidObject, 'key' | 'stored'> | undefined {
   const { leaderEpoch, baseOffset: from } = object;
-  const invalidation = headNoteOf(object, invalidations);
+  const invalidation = logPrefixNoteOf(object, invalidations);
   if (invalidation?.removed === undefined || invalidOffset <= from) return undefined;
   const { reason, end } = invalidation.removed;
   return { invalidation, reason, leaderEpoch, from, end: Math.min(end, invalidOffset) };
 }
 
-/** Returns at most two parts: a kept head, and the records that have left the log. `invalidations` belong to the partition of the object. */
+/** Returns at most two parts: a kept log prefix, and the records that have left the log. `invalidations` belong to the partition of the object. */
 export function invalidPartsOf(
   object: RemoteObject,
   invalidations: readonly ListedInvalidation[],
@@ -88,7 +87,7 @@ export function invalidPartsOf(
 }
 
 /** True if the object has later records, which the same note does not keep. */
-export const isHead = ({ stored, end }: InvalidObject): boolean =>
+export const isLogPrefix = ({ stored, end }: InvalidObject): boolean =>
   stored.kind === 'object' && end < stored.object.endOffset;
 
 /** `points` are sorted, oldest first. */

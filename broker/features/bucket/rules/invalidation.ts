@@ -146,7 +146,7 @@ export function invalidationOf(
  * Returns the note that keeps only the first records of the range, because the start of a mirrored log has stopped within it. Among several,
  * it is the one that keeps the most, and the latest among equals.
  */
-export function headNoteOf(
+export function logPrefixNoteOf(
   { leaderEpoch, baseOffset, endOffset }: EpochRange,
   invalidations: readonly ListedInvalidation[],
 ): ListedInvalidation | undefined {

@@ -4,7 +4,7 @@
 // Retention deletes whole spans. So the oldest spans stay single objects, and each later one has at most half as many
 // objects as all spans before it. When the start moves, the leader lists the next spans again to split them.
 //
-// An object is *valid* for the offsets at which the log has the object's leader epoch (`valid-offsets.ts`).
+// `valid-offsets.ts` decides which offsets of an object are valid.
 
 import type { RemoteObject } from './object-key.ts';
 import type { ValidOffsets } from './valid-offsets.ts';

@@ -7,8 +7,7 @@
 // `owner-N-CLAIM-NUMBER` is the id of a point. Ids sort by age, so the last key of a listing is the newest point. The
 // cluster that wrote it owns all objects.
 //
-// A *restore point* is a backup of the cluster: its metadata, and the offsets of all logs at one moment. A *point file* is a
-// file with records of a point that no object of a tiered topic has.
+// See `docs/internals/object-storage.md#restore-points`.
 
 import type {
   SavedPartition,
@@ -94,8 +93,7 @@ export function pointsToKeep(points: readonly ListedPoint[]): ListedPoint[] {
 }
 
 /**
- * True for the *plan* of a restore: the chosen point, adjusted for the new cluster and written again, so that all
- * brokers download the same records. It is the first point of a new owner, and has the time of the restored point.
+ * True for the plan of a restore: the first point of a new owner, with the time of the restored point.
  * `before` is the previous point of the listing.
  */
 export const isRestorePlan = (point: ListedPoint, before: ListedPoint | undefined): boolean =>

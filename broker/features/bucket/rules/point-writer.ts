@@ -1,7 +1,7 @@
 // What a restore point says about the cluster that wrote it. A restore needs that before it takes the bucket.
 //
 // The writer is one configuration among the metadata records of the point. Release 0.2.0 ignores it, but copies it into the plan of a
-// restore. So it names its *owner*, and counts only in a point of that owner (`point-key.ts`).
+// restore. So it names its owner, and counts only in a point of that owner (`point-key.ts`).
 
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { configRecord } from '../../../../common/protocol/generated/record/config-record.ts';

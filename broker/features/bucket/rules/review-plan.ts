@@ -13,7 +13,7 @@ import {
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { bucketLimits } from '../../../limits.ts';
-import { type InvalidObject, isHead, type PointWithContent } from './invalid-parts.ts';
+import { type InvalidObject, isLogPrefix, type PointWithContent } from './invalid-parts.ts';
 import { partitionKey, imageOf } from './point-format.ts';
 import type { ListedPoint } from './point-key.ts';
 import { edgesOf, joinedFileRanges } from './points/file-ranges.ts';
@@ -37,8 +37,8 @@ export function planReview(
   now: number,
 ): ReviewPlan {
   const running = new Set(invalid.filter((one) => now < one.invalidation.untilMs).map(({ key }) => key));
-  // The log may still need an object of which only the first records are kept (a *head*), so that note does not wait for its deletion.
-  const whole = invalid.filter((one) => !isHead(one));
+  // The log may still need an object of which only the first records are kept, so that note does not wait for its deletion.
+  const whole = invalid.filter((one) => !isLogPrefix(one));
   const expired = whole.filter(({ key }) => !running.has(key));
   // A young invalidation stays even without objects, because a delayed put of the former leader may still arrive.
   // A note of removed records says nothing about the history, so it need not wait for that.

@@ -1,7 +1,6 @@
 // The topics of restore points: which ones a point has, and which points stay because they are the last ones with a topic.
 //
-// A *restore point* is a backup of the cluster in the bucket. A *deleted* topic is hidden from clients, but keeps its
-// records, because it can still be undeleted. A *topic restore* fills a new topic from a point.
+// See `docs/internals/object-storage.md#the-restore-of-one-topic`.
 
 import { offset, type TopicId } from '../../../../common/base/brand.ts';
 import { removeTopicRecord } from '../../../../common/protocol/generated/record/remove-topic-record.ts';

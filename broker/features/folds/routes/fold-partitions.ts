@@ -2,7 +2,7 @@
 // CreatePartitions never reduces partitions: programs send it with an old count and rely on its error.
 // The fold of a topic that Kafka Streams uses needs `approvedGroups`. Otherwise the error is POLICY_VIOLATION.
 
-import { approvalProblem } from '../fold-approval.ts';
+import { checkApproval } from '../fold-approval.ts';
 import type { GroupProtection } from '../../protection/group-protection.ts';
 import {
   foldPartitionsApi,
@@ -47,11 +47,14 @@ export const foldPartitionsRoute = ({
 export const afterApproval = (command: AnyRoute, protection: GroupProtection): AnyRoute =>
   route(foldPartitionsApi, {
     ...policy,
-    handle: async (request, context) =>
-      (await approvalProblem(
+    handle: async (request, context) => {
+      const approval = await checkApproval(
         protection.dependencies,
         request,
         (id) => context.access?.allows('Describe', 'Group', id) ?? true,
-      )) ?? ((await command.handle(request, context)) as FoldPartitionsResponse),
+      );
+      if (approval !== 'approved') return approval;
+      return (await command.handle(request, context)) as FoldPartitionsResponse;
+    },
     failure: (_, errorCode) => foldPartitionsResponse({ errorCode }),
   });

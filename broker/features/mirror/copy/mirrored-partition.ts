@@ -130,10 +130,10 @@ export class MirroredPartition {
 
   /** Returns the history of the source, if the metadata lacks a part of it. */
   #newHistory(): SurveyMirrorResponsePartition['history'] {
-    const { history, unmarked } = this.copy;
+    const { history, hanging } = this.copy;
     const stored = this.#state;
     const { checkedLeaderEpoch, epochs } = history;
-    const known = { checkedLeaderEpoch, sourceEpochs: [...epochs], unmarkedTransactions: unmarked.found };
+    const known = { checkedLeaderEpoch, sourceEpochs: [...epochs], unmarkedTransactions: hanging.found };
     return stored === undefined || !this.isActive || isSameHistory(known, stored) ? [] : [known];
   }
 

@@ -1,6 +1,6 @@
 // Passes the checked batches of a source partition to the intake, one epoch of the source at a time. It notes these epochs, because an append
 // overwrites them. It also stops at a batch that could end a transaction without a marker, and asks the source for its outcome
-// (`broker/features/mirror/rules/copy/unmarked-transactions.ts`).
+// (`broker/features/mirror/rules/copy/hanging-transactions.ts`).
 
 import { openBatch, splitBatches } from '../../../../client/batch-decoder.ts';
 import { compressionCodec } from '../../../../common/port/compression.ts';
@@ -23,8 +23,8 @@ import type { SourceHistory } from '../rules/copy/source-history.ts';
 import {
   type OpenCopiedTransaction,
   outcomeName,
-  type UnmarkedTransactions,
-} from '../rules/copy/unmarked-transactions.ts';
+  type HangingTransactions,
+} from '../rules/copy/hanging-transactions.ts';
 import type { CopyContext, MirrorCopyPorts } from './copy-context.ts';
 import type { CopyWriter } from './copy-writer.ts';
 import type { LedPartition } from './log-starts.ts';
@@ -36,7 +36,7 @@ interface ReceivingCopy extends LedPartition {
   readonly writer: CopyWriter;
   readonly intake: RecordIntake;
   readonly history: SourceHistory;
-  readonly unmarked: UnmarkedTransactions;
+  readonly hanging: HangingTransactions;
   readonly problems: CopyProblems;
   readonly sourceStart: number;
   runAside(work: () => Promise<void>): void;
@@ -121,14 +121,14 @@ export class NewBatches {
 
   async #takeEpoch(link: ReachedSource, batches: Uint8Array, origin: RecordOrigin): Promise<boolean> {
     const copy = this.#copy;
-    const { writer, intake, history, unmarked } = copy;
+    const { writer, intake, history, hanging } = copy;
     if (!origin.isValid()) return false;
     const epoch = origin.isConverted ? -1 : batchLeaderEpoch(batches, 0);
     const baseOffset = batchBaseOffset(batches, 0);
-    if (epoch !== (history.lastEpoch ?? -1)) unmarked.onNewEpoch(writer.end);
+    if (epoch !== (history.lastEpoch ?? -1)) hanging.onNewEpoch(writer.end);
     // The size of the batches before the first one that needs a question. That one is not appended now, and comes again with the next
     // fetch.
-    const clear = this.#mayLackMarkers(link) ? unmarked.clearBytes(batches, origin) : batches.length;
+    const clear = this.#mayLackMarkers(link) ? hanging.clearBytes(batches, origin) : batches.length;
     const isTaken = clear === 0 || (await intake.take(batches.subarray(0, clear), origin));
     if (writer.end > baseOffset) {
       history.onBatch(epoch, baseOffset);
@@ -144,8 +144,8 @@ export class NewBatches {
 
   /** The copy has all records of an answer with this last stable offset. */
   onCaughtUp(link: ReachedSource, lastStableOffset: number): void {
-    const { unmarked, sourceStart: startOffset } = this.#copy;
-    const ended = unmarked.unknown({ startOffset, lastStableOffset });
+    const { hanging, sourceStart: startOffset } = this.#copy;
+    const ended = hanging.unknown({ startOffset, lastStableOffset });
     if (ended.length > 0 && this.#mayLackMarkers(link))
       this.#copy.runAside(() => this.#askOutcomes(link, ended, startOffset));
   }
@@ -155,8 +155,8 @@ export class NewBatches {
    * if the transaction of that batch has not ended yet. Rejects with CopyFailedError and KafkaClientError.
    */
   async #admit(link: ReachedPartition, batch: Uint8Array, lastStableOffset: number): Promise<boolean> {
-    const { unmarked } = this.#copy;
-    const open = unmarked.inheritedBy(batch);
+    const { hanging } = this.#copy;
+    const open = hanging.inheritedBy(batch);
     const marker = markerIn(batch, 0);
     const offset = batchBaseOffset(batch, 0);
     if (marker === undefined && offset >= lastStableOffset) return false;
@@ -164,7 +164,7 @@ export class NewBatches {
     // The outcome of the producer's next marker: this batch is that marker, or belongs to the transaction that it ends.
     const commitsNext =
       marker === undefined ? await isCommittedAt(link, open.producerId, offset) : marker.kind === 'commit';
-    const failure = unmarked.onOutcomes(open, isCommitted, commitsNext);
+    const failure = hanging.onOutcomes(open, isCommitted, commitsNext);
     if (failure === undefined) return true;
     this.#onLostMarker(open, isCommitted);
     throw new CopyFailedError(failure, 'certain');
@@ -184,7 +184,7 @@ export class NewBatches {
 
   #onLostMarker(open: OpenCopiedTransaction, isCommitted: boolean): void {
     const { producerId, firstOffset } = open;
-    this.#copy.unmarked.onFound(open, isCommitted);
+    this.#copy.hanging.onFound(open, isCommitted);
     this.#context.ports.logger.warn(
       'the source cluster has lost the marker of a transaction, so read_committed consumers of the copy wait there',
       {

@@ -34,7 +34,7 @@ import { type AnswerTimes, CopyProgress } from '../rules/copy/copy-progress.ts';
 import { EmptyAnswers } from '../rules/copy/empty-answers.ts';
 import { checkSourceBatches, summaryOf } from '../rules/copy/source-batches.ts';
 import { SourceHistory } from '../rules/copy/source-history.ts';
-import { UnmarkedTransactions } from '../rules/copy/unmarked-transactions.ts';
+import { HangingTransactions } from '../rules/copy/hanging-transactions.ts';
 import { sourceEpochOf } from '../rules/sync/first-epoch.ts';
 import { batchBytesMax } from '../../../limits.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
@@ -116,7 +116,7 @@ export class PartitionCopy {
   /** The leader epochs of the source partition. */
   readonly history: SourceHistory;
   /** The transactions whose marker the source has lost. */
-  readonly unmarked: UnmarkedTransactions;
+  readonly hanging: HangingTransactions;
   /** Makes the copy wait until the metadata has the source's folds and order barriers. */
   readonly layout: LayoutWatch;
   readonly progress: CopyProgress = new CopyProgress();
@@ -143,7 +143,7 @@ export class PartitionCopy {
     this.intake = new RecordIntake({ context, topic, leader, writer, progress: this.progress });
     const stored = leader.topicImage.mirror?.partitions[leader.partition];
     this.history = new SourceHistory(stored, sourceEpochOf(context.image(), stored?.firstLeaderEpoch ?? 0));
-    this.unmarked = new UnmarkedTransactions(
+    this.hanging = new HangingTransactions(
       () => leader.stored.log.producers,
       stored?.unmarkedTransactions ?? [],
     );
@@ -253,7 +253,7 @@ export class PartitionCopy {
       }
       await this.intake.load();
       this.history.onLogEnd(this.writer.end);
-      this.unmarked.onNewEpoch(this.writer.end);
+      this.hanging.onNewEpoch(this.writer.end);
       if (this.#activity.kind === 'aside') this.#activity.next = 'fetching';
       else this.#activity = { kind: 'fetching' };
     });

@@ -52,11 +52,11 @@ function appendReset(writer: ResetWriter, leader: RuledLeader): LogReset {
     leader.fetches.onPlaced(placed.nextOffset, batch.length);
   };
   const open = [...producers.transactions.openProducers()];
-  const unmarked = leader.topicImage.mirror?.partitions[leader.partition]?.unmarkedTransactions ?? [];
+  const hanging = leader.topicImage.mirror?.partitions[leader.partition]?.unmarkedTransactions ?? [];
   for (const producerId of open) {
     const { producerEpoch, currentTxnFirstOffset } = producers.get(producerId)!;
     // The source cluster has committed such a transaction, and has lost its marker.
-    const isCommitted = unmarked.some(
+    const isCommitted = hanging.some(
       (one) => one.isCommitted && one.producerId === producerId && one.firstOffset === currentTxnFirstOffset,
     );
     append({

@@ -16,7 +16,7 @@ import type { KeepingRule } from '../../bucket/rules/inheritance.ts';
 import {
   affects,
   covers,
-  headNoteOf,
+  logPrefixNoteOf,
   invalidationOf,
   invalidFrom,
   isUndone,
@@ -218,14 +218,15 @@ export class KeepingJudge {
       const aheadMsMax = config.messageTimestampAfterMaxMs;
       this.#removalNotes = removalNotes(passed, { rules, known, laterBytes, aheadMsMax, now: this.beganMs });
     }
-    // `isFull`: the later records alone reach `retention.bytes`. A `head` is a note that keeps only the first records of an object.
+    // `isFull`: the later records alone reach `retention.bytes`.
     // The size-based retention of a source stops within nearly each object of the copy. Those notes must not hold the objects back.
     const isFull = hasUsedRetention(config, { maxTimestamp: -1, laterBytes }, this.beganMs, 1);
     return garbage.flatMap((object) => {
       const note = this.#removalNotes.find((one) => covers(one, object));
-      const head = isFull ? undefined : headNoteOf(object, known);
+      const prefixNote = isFull ? undefined : logPrefixNoteOf(object, known);
       if (note !== undefined) this.#keep(object, note, this.beganMs);
-      else if (head !== undefined && !isOver(head.sinceMs, time)) this.#keep(object, head, head.sinceMs);
+      else if (prefixNote !== undefined && !isOver(prefixNote.sinceMs, time))
+        this.#keep(object, prefixNote, prefixNote.sinceMs);
       else
         return { object, reason: invalidationOf(object, known) === undefined ? 'log-start' : 'period-ended' };
       return [];

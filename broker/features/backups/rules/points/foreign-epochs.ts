@@ -3,7 +3,7 @@
 // For example, a partition is in epoch 7 here. The other cluster was restored from a point of epoch 3, so it began at 100,003. The epochs
 // from 50,007 to 200,006 count as foreign, and their records become invalid. This cluster then goes on in epoch 200,007.
 //
-// A *jump* is the 100,000 leader epochs that each restore skips. A *note* is an invalidation in the bucket.
+// See `docs/internals/object-storage.md#the-owner-of-a-bucket`.
 
 import { removalsIn } from '../../../../core/metadata/feature-records/removals.ts';
 import {

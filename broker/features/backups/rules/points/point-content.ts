@@ -1,7 +1,7 @@
 // Decides what a restore point saves, and in which order. Each step begins when the one before has ended:
 //
 //   1. the offsets of groups and the state of share groups, so that no group is ahead of its records
-//   2. the closed partitions of a topic that shrinks (a *fold*), because they are emptied once the other partitions have their keys
+//   2. the closed partitions of a fold, because they are emptied once the other partitions have their keys
 //   3. all other partitions
 //   4. the topic of the schema registry, so that it has the schema of every saved record
 //

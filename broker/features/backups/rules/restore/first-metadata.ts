@@ -1,8 +1,7 @@
 // Builds the first metadata of a restored cluster: that of its plan, with the replicas on the new brokers, and the state of the restore.
 // The *founder* does that: the node that begins the new cluster as its only voter.
 //
-// Two restore points take part. The *origin* is the one that the user has chosen. The *plan* is made from it, as the first point of the new
-// cluster (`plan-draft.ts`). The stored state calls the origin `source`.
+// The stored state calls the origin `source`. See `docs/internals/object-storage.md#a-restore`.
 
 import type { BrokerId } from '../../../../../common/base/brand.ts';
 import type { UserScramCredentialRecord } from '../../../../../common/protocol/generated/record/user-scram-credential-record.ts';

@@ -1,4 +1,4 @@
-// Decides if a restore may take the bucket from its present *owner*, the cluster that has written the newest restore point.
+// Decides if a restore may take the bucket from its present owner.
 //
 // The owner's signs of life are its heartbeat and its new points. Only their changes count, never their times:
 //
@@ -7,6 +7,8 @@
 //   two changes                                       the owner is alive
 //
 // An owner of release 0.2.0 has no heartbeat, so the wait lasts longer than the time between two of its points.
+//
+// See `docs/internals/object-storage.md#the-owner-of-a-bucket`.
 
 import { assert } from '../../../../../common/base/assert.ts';
 import type { PointWriter } from '../../../bucket/rules/point-writer.ts';

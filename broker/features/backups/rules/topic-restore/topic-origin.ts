@@ -1,4 +1,4 @@
-// Chooses the *origin* of a topic restore, which is one topic in one restore point, and the settings that the new topic takes from it.
+// Chooses the saved topic that a topic restore reads, and the settings that the new topic takes from it.
 // The user's order names that topic in `source`. Several topics may have had the name, so it may also give an id, or the number of a point.
 
 import type { TopicId } from '../../../../../common/base/brand.ts';

@@ -44,7 +44,6 @@ export function afterEpochEnd(
     : Math.min(epochEnd.endOffset, asked.startOffset);
 }
 
-/** An *unmarked* transaction is still open in the copy, because the source has ended it and lost its marker. */
 const textOf = (history: SurveyMirrorResponseHistory): string =>
   [
     history.checkedLeaderEpoch,

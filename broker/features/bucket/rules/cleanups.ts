@@ -1,44 +1,44 @@
-// Plans the sweeps of the active controller. A *sweep* deletes the objects that one removal note in the metadata names: those of a purged
-// topic, or of the partitions that a fold has removed. A delayed put may still arrive, so the note ends only when a repeated sweep finds nothing.
+// Plans the cleanups of the active controller. Each one deletes the objects that one removal note in the metadata names: those of a purged
+// topic, or of the partitions that a fold has removed. A delayed put may still arrive, so the note ends only when a repeated cleanup finds nothing.
 
 import type { MetadataImage } from '../../../core/metadata/image.ts';
-import { headNoteOf, invalidationOf, type ListedInvalidation, type EpochRange } from './invalidation.ts';
+import { logPrefixNoteOf, invalidationOf, type ListedInvalidation, type EpochRange } from './invalidation.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { type Removal, removalsIn } from '../../../core/metadata/feature-records/removals.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { bucketLimits } from '../../../limits.ts';
 
-export interface Sweep extends Removal {
+export interface Cleanup extends Removal {
   /** A monotonic time. */
   dueAt: number;
   /** `noting`: the objects that must be kept still need their notes in the bucket. */
   stage: 'noting' | 'first' | 'repeated';
 }
 
-/** The numbers of objects that a sweep has found. */
-export interface SweepResult {
+/** The numbers of objects that a cleanup has found. */
+export interface CleanupResult {
   deleted: number;
   kept: number;
 }
 
 const topicFolder = /^([\w-]{22})\/$/;
 
-/** Makes `sweeps` match the notes of the metadata. A note with a new cause begins again. */
+/** Makes `cleanups` match the notes of the metadata. A note with a new cause begins again. */
 export function followRemovals(
-  sweeps: Map<TopicId, Sweep>,
+  cleanups: Map<TopicId, Cleanup>,
   removals: ReadonlyMap<TopicId, Removal['cause']>,
   dueAt: number,
 ): void {
-  for (const { topicId, cause } of sweeps.values())
-    if (removals.get(topicId) !== cause) sweeps.delete(topicId);
+  for (const { topicId, cause } of cleanups.values())
+    if (removals.get(topicId) !== cause) cleanups.delete(topicId);
   for (const [topicId, cause] of removals)
-    if (!sweeps.has(topicId)) sweeps.set(topicId, { topicId, cause, dueAt, stage: 'noting' });
+    if (!cleanups.has(topicId)) cleanups.set(topicId, { topicId, cause, dueAt, stage: 'noting' });
 }
 
-/** Tells if the note may leave the metadata, and when the next sweep is due if it does not. */
-export function afterSweep(
-  stage: Sweep['stage'],
-  { deleted, kept }: SweepResult,
+/** Tells if the note may leave the metadata, and when the next cleanup is due if it does not. */
+export function afterCleanup(
+  stage: Cleanup['stage'],
+  { deleted, kept }: CleanupResult,
   keepMs: number,
 ): { readonly endsNote: boolean; readonly restMs: number } {
   return {
@@ -54,7 +54,7 @@ export const isWithinPeriod = (
   now: number,
   keepMs: number,
 ): boolean =>
-  [invalidationOf(object, known), headNoteOf(object, known)].some(
+  [invalidationOf(object, known), logPrefixNoteOf(object, known)].some(
     (one) => one !== undefined && now < one.sinceMs + keepMs,
   );
 

@@ -4,13 +4,15 @@
 // The copy has no free offset for a marker. So such a transaction stays open here, and ends in one of two ways:
 // - The end of the copy writes its marker. The metadata has the outcome, so a failover does not need the source.
 // - The next marker of its producer ends it too. The copy takes that producer's next batch only if both have the same outcome.
+//
+// Kafka calls them hanging transactions (KIP-664). The stored field is `unmarkedTransactions`.
 
 import type { TopicMirrorRecordUnmarkedTransaction } from '../../../../../common/protocol/generated/record/topic-mirror-record.ts';
 import { batchBytes, batchProducerId } from '../../../../../common/protocol/record-batch.ts';
 import type { ProducerState } from '../../../../core/partition/producer-state.ts';
 import type { CopyFailure } from './copy-problems.ts';
 
-type UnmarkedTransaction = TopicMirrorRecordUnmarkedTransaction;
+type HangingTransaction = TopicMirrorRecordUnmarkedTransaction;
 
 export interface OpenCopiedTransaction {
   readonly producerId: number;
@@ -30,21 +32,21 @@ const transactionsMax = 100;
 
 export const outcomeName = (isCommitted: boolean): string => (isCommitted ? 'commit' : 'abort');
 
-export class UnmarkedTransactions {
+export class HangingTransactions {
   readonly #producers: () => ProducerState;
-  #found: readonly UnmarkedTransaction[];
+  #found: readonly HangingTransaction[];
   /** By producer, the transactions that were open when the source's epoch changed. Only these can have lost their markers. */
   #inherited = new Map<number, OpenCopiedTransaction>();
   #inheritedAt = -1;
 
   /** `producers` returns the present state of the local log. `stored` is from the metadata. */
-  constructor(producers: () => ProducerState, stored: readonly UnmarkedTransaction[]) {
+  constructor(producers: () => ProducerState, stored: readonly HangingTransaction[]) {
     this.#producers = producers;
     this.#found = stored;
   }
 
   /** The transactions without a marker that are still open in the copy. */
-  get found(): UnmarkedTransaction[] {
+  get found(): HangingTransaction[] {
     const producers = this.#producers();
     return this.#found.filter(
       (one) => producers.get(one.producerId)?.currentTxnFirstOffset === one.firstOffset,
