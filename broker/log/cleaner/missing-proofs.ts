@@ -38,11 +38,14 @@ export class MissingProofs {
     const { budget } = this.#store.context;
     let bytes = 0;
     for (const stored of this.#store.partitions()) {
-      const end = Math.min(Math.max(stored.log.cleanedOffset, stored.compactionEnd), stored.recoverySegment);
+      const { copiedGaps } = stored;
+      const compactedEnd = Math.max(stored.log.cleanedOffset, stored.compactionEnd);
+      const end = Math.min(Math.max(compactedEnd, copiedGaps?.end ?? 0), stored.recoverySegment);
       if (end <= stored.log.localStartOffset) continue;
       if (budget.isSpent()) await budget.nextSlice();
       for (const segment of stored.log.segments.slice(0, -1)) {
         if (segment.baseOffset >= end) break;
+        if (segment.baseOffset >= compactedEnd && segment.nextOffset <= (copiedGaps?.from ?? 0)) continue;
         if (segment.size === 0 || this.#seen.get(segment) === segment.truncations) continue;
         const pass = passOf(stored);
         if (pass === undefined) break;

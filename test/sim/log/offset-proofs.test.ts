@@ -183,3 +183,21 @@ test('a new proof does not hide a moved batch that the rest of the old one shows
   await idleForMinute(fixture);
   await assert.rejects(fixture.cold(7), CorruptLogError);
 });
+
+test('only the copied segment with gaps gets a proof in a topic that is not compacted', async () => {
+  const source = await withGaps();
+  const fixture = await CompactionFixture.open({ config: { cleanupPolicy: ['delete'] } });
+  const { store, checkpointer } = fixture.opened;
+  for (const batch of source.batches()) store.adopt(fixture.stored, batch, undefined);
+  store.endOfTurn();
+  await checkpointer.run();
+  for (const key of ['a', 'b']) {
+    fixture.log.roll();
+    await fixture.append(keyed([key]));
+  }
+  await checkpointer.run();
+  await idleForMinute(fixture);
+  claim(fixture, 6, 25);
+  await assert.rejects(fixture.cold(27), CorruptLogError);
+  assert.equal(fixture.log.segments.filter(({ hasOffsetProof }) => hasOffsetProof).length, 1);
+});

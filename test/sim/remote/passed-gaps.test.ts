@@ -1,5 +1,6 @@
 /** A log that is rebuilt from objects starts after a gap that a deletion has left, and before a gap that is damage. */
 import assert from 'node:assert/strict';
+import { bucketLimits } from '../../../broker/limits.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { eraseAndElect, startLeaderless } from './election-fixture.ts';
@@ -120,8 +121,57 @@ async function beginWithStuckObject(fixture: TieredFixture, count: number): Prom
   };
 }
 
+function refuseNotes({ bucket }: TieredFixture): void {
+  bucket.onRequest = (operation, key) => {
+    if (operation === 'put' && key.includes('/invalidations/')) throw new ObjectStoreError('other', 'full');
+  };
+}
+
+const notesIn = ({ bucket }: TieredFixture): string[] =>
+  bucket.keys().filter((key) => key.includes('/invalidations/'));
+
+/** The first put of the first object times out. It takes effect when the second object is deleted. */
+async function beginWithLatePut(fixture: TieredFixture): Promise<void> {
+  const { cluster, bucket } = fixture;
+  await cluster.create(orders, [3, 2], { ...tiered, 'min.insync.replicas': '1' });
+  await takePoint(fixture);
+  bucket.onRequest = (operation, key) => {
+    if (operation !== 'put' || !key.includes(cluster.log(3).topicId) || key.includes('/copies/')) return;
+    bucket.onRequest = () => {};
+    throw new ObjectStoreError('unavailable', 'the put has timed out');
+  };
+  await fixture.writeObjects(3, 2, 3);
+  const [first, second] = fixture.keys;
+  const bytes = bucket.objects.get(first!)!;
+  bucket.onRequest = (operation, key) => {
+    if (operation === 'delete' && key === second) bucket.objects.set(first!, bytes);
+  };
+}
+
+/** A note keeps offset 0, as if the source of a mirror had deleted it. So the object of 0 and 1 stays. */
+async function beginWithKeptHead(fixture: TieredFixture): Promise<void> {
+  const { cluster } = fixture;
+  await cluster.create(orders, [3, 2], { ...tiered, 'min.insync.replicas': '1' });
+  await fixture.writeObjects(3, 2, 3);
+  const { topicId } = cluster.log(3);
+  const sinceMs = cluster.machine(3).ports.clock.wall();
+  const note = {
+    firstEpoch: 0,
+    endEpoch: 1,
+    offset: 0,
+    removed: { reason: 'source-start', end: 1 },
+  } as const;
+  await withBucket(fixture, (run, clusterId) =>
+    run.invalidationsOf(clusterId).write({ ...note, topicId, index: 0, topic: orders, sinceMs }, 600_000),
+  );
+}
+
 const leftovers: Record<string, (fixture: TieredFixture) => Promise<void>> = {
   'a kept object': beginWithKeptObject,
+  'a kept object in a full bucket': (fixture) =>
+    beginWithKeptObject(fixture).then(() => refuseNotes(fixture)),
+  'an object whose first record is kept': beginWithKeptHead,
+  'the object of a late put': beginWithLatePut,
   'the first of 3 objects': (fixture) => beginWithStuckObject(fixture, 3),
   'the first of 11 objects': (fixture) => beginWithStuckObject(fixture, 11),
 };
@@ -149,6 +199,7 @@ for (const [leftover, prepare] of Object.entries(leftovers))
         const start = fixture.values.length - 2;
         await fixture.deleteBefore(start);
         await fixture.sleep(10_000);
+        if (leftover.endsWith('full bucket')) fixture.bucket.onRequest = () => {};
         const id = await rebuild(fixture);
         await fixture.sleep(10_000);
         const { logStartOffset } = cluster.log(id);
@@ -157,3 +208,43 @@ for (const [leftover, prepare] of Object.entries(leftovers))
         await fixture.assertWhole(id, logStartOffset);
       },
     );
+
+scenario('the objects after a kept one are deleted when the bucket accepts the note', async (fixture) => {
+  await beginWithKeptObject(fixture);
+  refuseNotes(fixture);
+  await fixture.deleteBefore(3);
+  await fixture.sleep(15_000);
+  assert.equal(fixture.keys.length, 3);
+  fixture.bucket.onRequest = () => {};
+  await fixture.sleep(65_000);
+  assert.equal(fixture.keys.length, 2);
+});
+
+scenario('a bucket that fails each put still loses its expired objects', async (fixture) => {
+  await fixture.cluster.create(orders, [3], tiered);
+  await fixture.writeObjects(10, 3);
+  fixture.bucket.onRequest = (operation) => {
+    if (operation === 'put') throw new ObjectStoreError('unavailable', 'insufficient storage');
+  };
+  await fixture.write(2);
+  await fixture.sleep(5_000);
+  await fixture.deleteBefore(20);
+  await fixture.cluster.until(() => fixture.keys.length === 0);
+});
+
+scenario('the object of a late put and its note are deleted in the end', async (fixture) => {
+  const { lateRequestMs } = bucketLimits;
+  Object.assign(bucketLimits, { lateRequestMs: 60_000 });
+  try {
+    await beginWithLatePut(fixture);
+    await fixture.deleteBefore(4);
+    await fixture.sleep(15_000);
+    assert.deepEqual([fixture.keys.length, notesIn(fixture).length], [2, 1]);
+    await fixture.sleep(120_000);
+    await fixture.deleteBefore(6);
+    await fixture.sleep(15_000);
+    assert.deepEqual([fixture.keys, notesIn(fixture)], [[], []]);
+  } finally {
+    Object.assign(bucketLimits, { lateRequestMs });
+  }
+});

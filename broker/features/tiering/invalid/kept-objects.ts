@@ -49,6 +49,10 @@ export class KeptObjects {
     return this.#judge.keptSinceMs(offset);
   }
 
+  get gapFrom(): number {
+    return this.#judge.gapFrom;
+  }
+
   get hasLosses(): boolean {
     return this.#judge.hasLosses;
   }

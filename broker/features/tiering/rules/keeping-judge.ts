@@ -83,6 +83,8 @@ const isOver = (sinceMs: number, { now, keepMs }: KeepingTime): boolean => now >
 export class KeepingJudge {
   /** The period of a missing invalidation begins here. */
   readonly beganMs: number;
+  /** The deletion of an object that ends above this offset may leave a gap that no note explains. */
+  gapFrom: number = Infinity;
   readonly #leaderEpoch: number;
   /** The losses of the partition whose period has not ended. */
   readonly #losses: readonly PossibleLoss[];
@@ -200,6 +202,8 @@ export class KeepingJudge {
     const known = this.#kept.get(key) ?? { from: Infinity, end, count: 0 };
     const from = Math.min(known.from, invalidFrom(invalidation, object));
     const count = known.count + 1;
+    if (invalidation.removed === undefined) this.gapFrom = Math.min(this.gapFrom, from);
+    else if (!covers(invalidation, object)) this.gapFrom = Math.min(this.gapFrom, end);
     this.#kept.set(key, { leaderEpoch, from, end: Math.max(known.end, end), count, sinceMs, isRoutine });
   }
 

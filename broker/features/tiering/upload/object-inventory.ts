@@ -34,6 +34,13 @@ type KnownObjects =
   /** `guest`: this cluster could not write at the listing. That may have shown objects of another owner, which are gone by now. */
   | { readonly kind: 'own' | 'guest'; readonly summary: ObjectSummary; readonly damagedFrom: number };
 
+/** The objects that end up to `end` are deleted, or kept. The other fields describe the kept ones. */
+interface ClearedObjects {
+  readonly end: number;
+  readonly keptSinceMs: number;
+  readonly gapFrom: number;
+}
+
 /** The methods that make requests must run one at a time. They reject with ObjectStoreError. */
 export class ObjectInventory {
   readonly place: ManagedPartition;
@@ -42,7 +49,7 @@ export class ObjectInventory {
   readonly #deletionDelay = new DeletionDelay();
   #known: KnownObjects = { kind: 'unlisted' };
   /** The objects that the last listing has chosen for deletion. */
-  #garbage: ListedGarbage = { objects: [], confirmedStart: 0, hasKept: false };
+  #garbage: ListedGarbage = { objects: [], confirmedStart: 0, hasKept: false, gapFrom: Infinity };
   readonly #deletion: GarbageDeletion;
   /** After an unclean election: the end of the last gap that a deletion has left, or 0. */
   deletedBelow = 0;
@@ -62,8 +69,8 @@ export class ObjectInventory {
   #objectCount = 0;
   /** New objects, also those of late puts, end at this offset or above. */
   #checkedEnd = 0;
-  /** Set while a deletion has further pages. The objects that end up to `end` are deleted, or kept. */
-  #cleared: { readonly end: number; readonly keptSinceMs: number } | undefined;
+  /** Set while a deletion has further pages. */
+  #cleared: ClearedObjects | undefined;
 
   constructor(context: ObjectManagerContext, place: ManagedPartition) {
     this.#context = context;
@@ -171,6 +178,10 @@ export class ObjectInventory {
     this.#schedule.onFailedRequest(this.#now);
   }
 
+  onUnansweredPut(endOffset: number): void {
+    this.#deletion.onUnansweredPut(endOffset);
+  }
+
   dueListing(): ListingKind | undefined {
     const { ports, config, mayWrite } = this.#context;
     const known = this.#known;
@@ -208,6 +219,7 @@ export class ObjectInventory {
     const surveyor = this.#surveyor(this.#deletableBelow);
     const { kept, confirmedStart } = surveyor.order;
     const wasGuest = !this.#context.mayWrite();
+    const beganAt = this.#now;
     const survey = await surveyor.allAfter(0, afterPage);
     // Objects of a copy of this cluster may have the leader epochs of this log. No replica may drop a segment for them.
     // Invalidations that look wrong may be those of a new owner, which writes its point before them.
@@ -227,7 +239,7 @@ export class ObjectInventory {
     this.#recent = 'unlisted';
     this.#needsWhole = false;
     const result = {
-      ...this.#takeGarbage(survey, surveyor.order, Infinity),
+      ...this.#takeGarbage(survey, surveyor.order, undefined),
       damagesVersion,
       hasInvalid,
       innerKeptSinceMs: kept.keptSinceMs(confirmedStart),
@@ -238,6 +250,7 @@ export class ObjectInventory {
     const mayBeLate =
       isFirst && (isTiered(topic.name, topic.config) || firstEnd < Infinity || kept.count > 0);
     this.#schedule.onListed(this.#now, result, mayBeLate);
+    this.#onListedFromStart(beganAt);
     if (isFirst || !this.#schedule.hasPlannedListing) this.#checkedEnd = this.uploadedEnd ?? 0;
     if (this.gaps.length > gapsBefore)
       this.#context.ports.logger.error('records are missing in the bucket; check caudal.remote.url', {
@@ -286,9 +299,10 @@ export class ObjectInventory {
       hasOtherHistory || gapsOf(summary) !== gapsOf(survey.summary) || !this.#context.mayWrite();
     if (this.#needsWhole) return;
     summary.replaceBelow(end, survey.summary);
-    const result = this.#takeGarbage(survey, surveyor.order, cleared?.keptSinceMs ?? Infinity);
+    const result = this.#takeGarbage(survey, surveyor.order, cleared);
     // The first objects may all be kept. The later ones still wait for retention.
     this.#schedule.onEndsListed(beganAt, { ...result, firstEnd: Math.min(result.firstEnd, end) });
+    if (cleared === undefined) this.#onListedFromStart(beganAt);
     if (!this.#schedule.hasPlannedListing) this.#checkedEnd = this.uploadedEnd!;
   }
 
@@ -316,20 +330,33 @@ export class ObjectInventory {
     });
   }
 
-  /** `clearedSinceMs` is the earliest period among the kept objects before those of this survey. */
+  /** A listing must follow the last late put, because the note that explains its object expires. */
+  #onListedFromStart(beganAt: number): void {
+    this.#deletion.forgetPutsBefore(beganAt);
+    if (this.#deletion.expectsLatePut) this.onFailedRequest();
+  }
+
+  /** `cleared` has the objects before those of this survey. */
   #takeGarbage(
     { garbage, firstEnd }: ObjectSurvey,
     { kept, confirmedStart }: SurveyOrder,
-    clearedSinceMs: number,
+    cleared: ClearedObjects | undefined,
   ): EndsResult {
     const { topic } = this.place;
     const objects = kept.sift(garbage, this.summary!, this.#context.metadata.image(), topic);
-    this.#garbage = { objects, confirmedStart, hasKept: kept.count > 0 || clearedSinceMs < Infinity };
+    const clearedSinceMs = cleared?.keptSinceMs ?? Infinity;
+    const gapFrom = Math.min(cleared?.gapFrom ?? Infinity, kept.gapFrom);
+    this.#garbage = {
+      objects,
+      confirmedStart,
+      gapFrom,
+      hasKept: kept.count > 0 || clearedSinceMs < Infinity,
+    };
     if (kept.count > (this.#kept?.count ?? 0)) kept.log(topic.name);
     this.#kept = kept;
     this.#objectCount = this.summary!.objects;
     const keptSinceMs = Math.min(clearedSinceMs, kept.keptSinceMs(0));
-    this.#cleared = firstEnd <= confirmedStart ? { end: firstEnd - 1, keptSinceMs } : undefined;
+    this.#cleared = firstEnd <= confirmedStart ? { end: firstEnd - 1, keptSinceMs, gapFrom } : undefined;
     return { firstEnd, keptSinceMs };
   }
 
