@@ -65,9 +65,13 @@ export async function assertRulesBehave(
   const folder = await temporaryFolder('promtool');
   try {
     const file = join(folder, 'tests.yaml');
-    await writeFile(file, JSON.stringify({ rule_files: [ruleFile], evaluation_interval: '1m', tests }));
-    const { code, stdout, stderr } = await run(command, ['test', 'rules', file]);
-    assert.equal(code, 0, `${stdout.toString()}${stderr}`);
+    // Each test evaluates all rules. In one call, their sum would come near the time limit of a command.
+    for (const test of tests) {
+      const content = { rule_files: [ruleFile], evaluation_interval: '1m', tests: [test] };
+      await writeFile(file, JSON.stringify(content));
+      const { code, stdout, stderr } = await run(command, ['test', 'rules', file]);
+      assert.equal(code, 0, `${stdout.toString()}${stderr}`);
+    }
   } finally {
     await removeFolder(folder);
   }
