@@ -104,6 +104,8 @@ export const stories: Readonly<Record<string, () => Promise<void>>> = {
     follower.disk.capacityBytes = Infinity;
     await follower.checkpoint();
     release();
+    // The log takes no batch until the entry is durable.
+    await settle();
     loseNextEntry(follower);
     await follower.copy(2, 0, large);
     await assertKept(follower, 3);
