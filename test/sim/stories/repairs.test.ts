@@ -304,7 +304,12 @@ repairStory('a folder that has never served has lost nothing', ['in a cluster'],
   machine.cutPower();
   machine.powerOn('everything', early);
   const order = { directory: '/data', topic: ledgerBystander, fromOffset: 0, flushMode: 'durable' };
-  await exportFolder(machine.ports, { ...order, print: () => Promise.resolve() });
+  await exportFolder(machine.ports, {
+    ...order,
+    isKept: false,
+    onKeptLeftOut() {},
+    print: () => Promise.resolve(),
+  });
   assert.equal(readShortened(machine.disk, '/data'), undefined);
 });
 
