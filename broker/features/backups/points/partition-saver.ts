@@ -182,7 +182,7 @@ export class PartitionSaver {
 
   async #writeFile(
     baseOffset: number,
-    limitOffset: number,
+    wantedEnd: number,
     earlier: readonly SavedPartitionFile[],
     bytesMin: number,
   ): Promise<SavedPartitionFile> {
@@ -191,6 +191,7 @@ export class PartitionSaver {
     const { log } = leader.stored;
     const parts: Uint8Array[] = [];
     let endOffset = baseOffset;
+    let limitOffset = wantedEnd;
     let bytes = 0;
     const replaced = earlier[firstEndingAfter(earlier, baseOffset)];
     // A small rest of one earlier file may be merged with the whole next one.
@@ -202,6 +203,11 @@ export class PartitionSaver {
       const read = await readCold(log, range, { pool, crc32c: ports.crc32c });
       const copies = read.parts.map((part) => new Uint8Array(part));
       releaseChunks(read.chunks);
+      // Compaction has replaced all remaining records by newer ones, so the file needs those.
+      if (read.bytes === 0 && limitOffset < Math.min(leader.stored.cleaningEnd, leader.highWatermark)) {
+        limitOffset = leader.highWatermark;
+        continue;
+      }
       // A read silently skips segments that retention has deleted meanwhile, which would leave a gap in the point file.
       if (read.bytes === 0 || log.localStartOffset > endOffset)
         throw new SaveError('records were deleted during the copy');
