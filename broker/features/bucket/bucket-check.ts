@@ -12,7 +12,7 @@ const restMs = 10_000;
 const attempts = 3;
 
 export class BucketCheck {
-  /** Only this broker uses the keys that begin with it. */
+  /** Only this broker, or a copy of it, uses the keys that begin with it. */
   readonly prefix: string;
   /** True once the first test has ended, with or without success. */
   isTested = false;
@@ -52,7 +52,11 @@ export class BucketCheck {
     let failures = 0;
     while (this.#isAsked && !calls.isClosed) {
       try {
-        await this.#test();
+        await this.#test().catch((error: unknown) => {
+          // A copy of this broker's folder has the same key, so its test may have deleted the object.
+          if (error instanceof ObjectStoreError && error.code === 'not-found') return this.#test();
+          throw error;
+        });
         if (this.problem !== undefined) this.#ports.logger.info('the bucket works again', {});
         else if (!this.isTested) this.#ports.logger.info('the bucket works', {});
         this.isTested = true;
@@ -100,6 +104,8 @@ export class BucketCheck {
     const keys = await calls.retry(attempts, async () => {
       const listed = await calls.keys(this.prefix);
       if (listed.includes(key)) return listed;
+      // It rejects with `not-found` if the object is really gone.
+      await calls.get(key, 0, new Uint8Array(content.length));
       throw new ObjectStoreError('other', 'the bucket does not list a new object');
     });
     for (const one of keys) await calls.retry(attempts, () => calls.deleteNote(one));
