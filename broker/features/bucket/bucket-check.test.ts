@@ -1,3 +1,4 @@
+/** The check of a bucket, beside a second broker that uses the same test object. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
