@@ -8,6 +8,7 @@ import {
   isForwardedProducerId,
   unforwardedProducerId,
 } from '../../../broker/core/partition/producer-id-ranges.ts';
+import { listingLimits } from '../../../broker/features/bucket/rules/listing-limits.ts';
 import { isTiered } from '../../../broker/features/tiering/rules/tiering-rules.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { listKept } from '../../../client/kept/kept-list.ts';
@@ -35,6 +36,8 @@ import { attempted, insist, type Fixture } from './fixture.ts';
 const readMsMax = 60_000;
 /** A segment is rolled after 2 s, retention runs each second, and timestamps are up to 2 s old. */
 const retentionSlackMs = 8_000;
+/** The time for the deletion of one page of objects. Only runs with small pages fill one. */
+const pageDeletionMsMax = 15_000;
 
 const ledBy = ({ newest }: PartitionHistory) => newest!.leader;
 
@@ -346,7 +349,7 @@ export class FinalChecks {
       this.#histories.flatMap((history) => this.#replicasOf(history)).every(hasOnlyNewRecords),
     );
     // The user knows of each object below the start, because the list of kept records has it.
-    await insist(fixture, 'see that at rest, each object is within retention or kept', async () => {
+    const isEachKnown = async (): Promise<boolean> => {
       if (this.#histories.some((one) => ledger.leaderOf(one) === undefined)) return false;
       const passed = this.#histories.flatMap((history) =>
         bucket
@@ -367,6 +370,14 @@ export class FinalChecks {
             baseOffset < one.endOffset,
         ),
       );
-    });
+    };
+    const counts = this.#histories.map(({ topicId, index }) => bucket.objectsOf(topicId, index).length);
+    const deletionMs = Math.floor(Math.max(0, ...counts) / listingLimits.pageKeys) * pageDeletionMsMax;
+    await insist(
+      fixture,
+      'see that at rest, each object is within retention or kept',
+      isEachKnown,
+      deletionMs,
+    );
   }
 }

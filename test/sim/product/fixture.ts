@@ -85,8 +85,9 @@ export async function insist(
   { world }: Fixture,
   what: string,
   isDone: () => Promise<boolean>,
+  extraMs = 0,
 ): Promise<number> {
-  const endMs = world.timers.nowMs + insistMsMax;
+  const endMs = world.timers.nowMs + insistMsMax + extraMs;
   let reason = 'it has no effect';
   for (let attempts = 1; world.timers.nowMs < endMs; attempts++) {
     try {
