@@ -14,6 +14,7 @@ import {
   runWithKeptRecords,
   runWithRacks,
   runWithRegistry,
+  runWithRepairs,
   runWithTopicChanges,
   runWrittenOnce,
 } from './run.ts';
@@ -55,6 +56,8 @@ const requiredCases = [
   'restore',
   'restore of an older point',
   'restore of a topic',
+  'repaired partition',
+  'repaired write-ahead log',
   'late deletion',
   'late reset',
   'second cluster',
@@ -96,6 +99,7 @@ test(`no record is lost, replaced or skipped unless a command has said so (${see
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithKeptRecords, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithTopicChanges, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRacks, all.slice(0, 1))),
+      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRepairs, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWrittenOnce, all.slice(0, 1))),
     );
   const totals = new Map<string, number>();

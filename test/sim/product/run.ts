@@ -9,7 +9,16 @@ import { SentValues } from './clients/sent-values.ts';
 import { runTwoClusters } from './mirror/mirror-run.ts';
 import { ProductCluster, type ProductRunParts } from './product-cluster.ts';
 import { replayOf } from './replay.ts';
-import { atTarget, fileRanges, loseLeader, type Setup, setupOf, splitFrames, tried } from './setup.ts';
+import {
+  atTarget,
+  fileRanges,
+  loseLeader,
+  repairs,
+  type Setup,
+  setupOf,
+  splitFrames,
+  tried,
+} from './setup.ts';
 import { Prng } from '../../../common/base/prng.ts';
 
 export interface ProductRun extends Run {
@@ -88,6 +97,9 @@ export const runWithAllActions = (seed: number): Promise<ProductRun> =>
 
 export const runWithRecovery = (seed: number): Promise<ProductRun> =>
   run(seed, ['tiered', 'transactions', 'group', 'kill', loseLeader, 'restore the newest point']);
+
+/** Disks damage partitions and write-ahead logs, and `caudal repair` mends them. */
+export const runWithRepairs = (seed: number): Promise<ProductRun> => run(seed, ['group', ...repairs]);
 
 /** Replicas keep records that elections take from them, and the administrator destroys some. */
 export const runWithKeptRecords = (seed: number): Promise<ProductRun> =>

@@ -82,6 +82,14 @@ export type Feature =
 /** The action that elects with loss. In its runs, topics have few copies. */
 export const loseLeader = 'lose a leader';
 
+/** The actions with `caudal repair`. Only seeds from `repairSeedMin` on draw them, so stored seeds keep their runs. */
+export const repairPartition = 'repair a partition';
+export const repairWal = 'repair the write-ahead log';
+export const repairs: readonly string[] = [repairPartition, repairWal];
+const repairSeedMin = 27_010_200;
+const repairChance = 0.15;
+const repairSalt = 0x4e9a_1400;
+
 /** These faults destroy a replica. In their runs, each partition has another one. */
 export const destructiveFaults: readonly string[] = ['erased disk', 'bit rot', 'read with a wrong checksum'];
 
@@ -163,8 +171,13 @@ export function setupOf(prng: Prng, choices: Choices, words: readonly string[]):
   const actions = some(choices.actions, 2, 6);
   const faults = [...some(choices.clusterFaults, 0, 3), ...some(choices.bucketFaults, 0, 3)];
   if (features.has(racks)) faults.push(...rackFaultNames);
+  const repairPrng = new Prng(prng.seed ^ repairSalt);
+  const chance = prng.seed >= repairSeedMin ? repairChance : 0;
+  actions.push(...repairs.filter((name) => isChosen(repairPrng, wishes, name, chance)));
   const hasFewCopies =
-    actions.includes(loseLeader) || [...words, ...wishes.plot].includes(atTarget(loseLeader));
+    actions.includes(repairPartition) ||
+    actions.includes(loseLeader) ||
+    [...words, ...wishes.plot].includes(atTarget(loseLeader));
   if (!hasFewCopies) features.delete('automatic elections');
   return { features, faults, actions, hasFewCopies, hasJobs: features.has('queue'), ...wishes };
 }

@@ -101,6 +101,18 @@ export class SimServer {
     );
   }
 
+  /** Stops the broker if it runs. The machine then has power, and the broker returns with `startAtOnce`. */
+  async keepDown(): Promise<void> {
+    let stopping: Promise<Broker> | undefined;
+    while (this.#broker !== undefined) {
+      if (this.#broker !== stopping) this.stop(hourMs);
+      stopping = this.#broker;
+      await this.#world.sleep(100);
+    }
+    for (const repair of this.#repairs.splice(0)) repair();
+    this.#startAfter(hourMs);
+  }
+
   async untilItServes(): Promise<void> {
     while (this.serving === undefined) await this.#world.sleep(100);
   }

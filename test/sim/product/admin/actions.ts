@@ -1,10 +1,11 @@
 /** All that the administrator can do. A new feature of the product adds its actions here. */
-import { loseLeader } from '../setup.ts';
+import { loseLeader, repairPartition, repairWal } from '../setup.ts';
 import type { Action } from './desk.ts';
 import { loseLeaderAndElect } from './elections.ts';
 import { deleteQueue, refuseLetters, resetGroup, resetQueue } from './group-changes.ts';
 import { destroyKeptRecords } from './kept-records.ts';
 import { deleteRecordsLate, resetGroupLate } from './late-answers.ts';
+import { damageAndRepairPartition, damageAndRepairWal } from './repairs.ts';
 import { restoreNewest, restoreOlder, takePoint } from './restores.ts';
 import { startSecondCluster } from './second-cluster.ts';
 import {
@@ -37,4 +38,6 @@ export const actions: Readonly<Record<string, Action>> = {
   'reset the group late': resetGroupLate,
   'start a second cluster': startSecondCluster,
   'destroy kept records': destroyKeptRecords,
+  [repairPartition]: damageAndRepairPartition,
+  [repairWal]: damageAndRepairWal,
 };

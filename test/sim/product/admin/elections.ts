@@ -144,7 +144,7 @@ async function elect(desk: Desk, topic: string, history: PartitionHistory): Prom
 }
 
 /** Resolves when each partition has a leader. */
-async function electWhereNeeded(desk: Desk): Promise<void> {
+export async function electWhereNeeded(desk: Desk): Promise<void> {
   const { fixture } = desk;
   await insist(fixture, 'give each partition a leader', async () => {
     const all = fixture.topics.flatMap(({ id, name, partitions }) =>

@@ -7,7 +7,16 @@ import { choices } from '../choices.ts';
 import { mirrorChoices } from '../mirror/mirror-run.ts';
 import { allOptions, mirrorSetupOf, optionsOf, ownFeatures } from '../mirror/mirror-setup.ts';
 import { ruleWords } from '../queue/queue-rules.ts';
-import { allFeatures, atTarget, loseLeader, setupOf, tried } from '../setup.ts';
+import {
+  allFeatures,
+  atTarget,
+  loseLeader,
+  repairPartition,
+  repairs,
+  repairWal,
+  setupOf,
+  tried,
+} from '../setup.ts';
 
 export type Pair = readonly [string, string];
 
@@ -46,6 +55,8 @@ export const effects: Readonly<Record<string, readonly string[]>> = {
   'reset the group late': ['late reset'],
   'start a second cluster': ['second cluster'],
   'destroy kept records': ['destroyed kept records'],
+  [repairPartition]: ['repaired partition'],
+  [repairWal]: ['repaired write-ahead log'],
   'absent standby': [atTarget('action while the standby is down')],
   'throttled standby': [atTarget('action while the standby is throttled')],
   'fail over in a fold': [atTarget('failover in a fold')],
@@ -67,6 +78,7 @@ const ofOneCluster = [...choices.clusterFaults, ...choices.bucketFaults, ...choi
 export const allWords: readonly string[] = [
   ...allFeatures,
   ...ofOneCluster,
+  ...repairs,
   ...allOptions,
   ...mirrorChoices.linkFaults,
   ...mirrorChoices.actions,
