@@ -132,6 +132,12 @@ export class BackgroundWork {
         intervalMs: () => config().logCleanerBackoffMs,
         run: async () => void (await this.cleaner.run()),
       });
+    else
+      this.#schedule({
+        name: 'offset proofs',
+        intervalMs: () => config().logCleanerBackoffMs,
+        run: () => this.cleaner.writeMissingProofs(),
+      });
   }
 
   get #isIdle(): boolean {

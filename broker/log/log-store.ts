@@ -268,12 +268,9 @@ export class LogStore {
   /** Places a copy of the leader's batches in memory, with their offsets and leader epochs. */
   adopt(stored: StoredPartition, bytes: Uint8Array, owner: Chunk | undefined): void {
     assert(!this.truncator.isTruncating(stored), 'no batch is copied during a truncation');
-    const endBefore = stored.log.logEndOffset;
     const hasGap = stored.log.adopt(bytes, owner, this.context.clock.wall());
     this.#writer.dirty.add(stored);
     if (!hasGap) return;
-    const from = Math.min(endBefore, stored.copiedGaps?.from ?? Infinity);
-    stored.copiedGaps = { from, end: stored.log.logEndOffset };
     stored.skipOffsets();
     this.askForReturn(stored);
   }

@@ -263,8 +263,10 @@ export class PartitionLog {
     const aborted = applyToProducers(this.producers, memory, start);
     const maxTimestamp = batchNewestTime(memory, start);
     const time = maxTimestamp < 0 ? (now ?? -1) : Math.min(maxTimestamp, now ?? Infinity);
-    this.#pending.push({ slice, length: end - start, lastOffset, maxTimestamp, time, now, aborted });
-    this.#pendingBytes += end - start;
+    const length = end - start;
+    const followsGap = baseOffset > this.logEndOffset;
+    this.#pending.push({ slice, length, lastOffset, maxTimestamp, time, now, aborted, followsGap });
+    this.#pendingBytes += length;
     this.tail.add(slice, baseOffset, lastOffset + 1);
     this.logEndOffset = (lastOffset + 1) as Offset;
   }
@@ -337,11 +339,11 @@ export class PartitionLog {
     const old = this.active;
     assert(baseOffset >= old.nextOffset, 'segments do not overlap');
     if (old === this.#untrimmed) old.undoAppend(old.size);
+    old.proof.seal(baseOffset);
     old.seal();
     this.namesDirty = true;
-    const segment = new Segment(this.context, baseOffset, 0, baseOffset);
-    this.#segments.push(segment);
-    return segment;
+    this.#segments.push(new Segment(this.context, baseOffset, 0, baseOffset));
+    return this.active;
   }
 
   /** Starts a leader epoch of this broker. An epoch without records needs a start offset too (KAFKA-7415). */

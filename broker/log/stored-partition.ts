@@ -107,8 +107,8 @@ export class StoredPartition {
   compactionEnd = 0;
   /** `compactionEnd` of the last durable checkpoint. No cleaning passes it. */
   durableCompactionEnd = 0;
-  /** Spans the batches with gaps that this process has copied, also if the topic is not compacted. */
-  copiedGaps: { readonly from: number; readonly end: number } | undefined;
+  /** Segments that begin below this offset may have gaps without a proof (`missing-proofs.ts`). */
+  unprovenEnd = 0;
   /** The number of restore points that copy the log now. They may have a record, and not yet its tombstone or marker. */
   pointSaves = 0;
 

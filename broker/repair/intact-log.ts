@@ -4,13 +4,15 @@ import { DiskError } from '../../common/port/disk.ts';
 import { batchLastOffset, batchLeaderEpoch } from '../../common/protocol/record-batch.ts';
 import { scanBatches } from '../log/segment/batch-scan.ts';
 import { FilePool } from '../log/segment/file-pool.ts';
-import { proofOfScan } from '../log/segment/offset-proof.ts';
+import { proofOfScan } from '../log/segment/proof-checks.ts';
 import { Segment, segmentBaseOffset, segmentName } from '../log/segment/segment.ts';
 import type { RepairContext } from './repair.ts';
 
 export interface IntactFile {
   readonly name: string;
   bytes: number;
+  /** The segment has an offset proof that fits it. */
+  hasProof?: boolean;
 }
 
 export interface IntactLog {
@@ -35,7 +37,8 @@ async function addSegment({ disk, crc32c }: RepairContext, log: IntactLog, next:
   const segment: IntactFile = { name: `${segmentName(log.end)}.log`, bytes: 0 };
   const files = new FilePool(disk, 2);
   const stored = Segment.stored({ disk, files, crc32c, directory: log.folder }, log.end, next[0] ?? log.end);
-  stored.hasOffsetProof = disk.exists(stored.path('.offsetproof'));
+  stored.proof.exists = disk.exists(stored.path('.offsetproof'));
+  stored.proof.isCurrent = next.length === 0;
   const file = disk.open(`${log.folder}/${segment.name}`, 'read');
   try {
     const scan = scanBatches({
@@ -62,6 +65,7 @@ async function addSegment({ disk, crc32c }: RepairContext, log: IntactLog, next:
     file.close();
     files.closeAll();
   }
+  segment.hasProof = stored.proof.exists && stored.proof.isCurrent;
   if (segment.bytes > 0) log.segments.push(segment);
 }
 

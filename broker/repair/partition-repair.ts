@@ -54,6 +54,8 @@ function pointAfter(context: RepairContext, before: RecoveryPoint, log: IntactLo
     partition,
     topicId,
     offset: log.first,
+    // The next start scans the whole log, and completes its proofs.
+    unprovenEnd: 0,
     logStartOffset: isTiered ? logStartOffset : Math.max(logStartOffset, log.first),
     highWatermark: Math.min(log.end, before.highWatermark ?? log.end),
     epochs: epochs.map(({ epoch, startOffset }) => [epoch, startOffset] as const),
@@ -72,7 +74,9 @@ async function stageLog(
   for (const segment of log.segments) await copyIntact(context, segment, folders);
   // Only this snapshot knows the producers and open transactions from before the first segment.
   const snapshot = `${segmentName(log.first)}.snapshot`;
-  const proofs = log.segments.map(({ name }) => name.replace('.log', '.offsetproof'));
+  const proofs = log.segments
+    .filter(({ hasProof }) => hasProof)
+    .map(({ name }) => name.replace('.log', '.offsetproof'));
   for (const name of [snapshot, ...proofs])
     if (disk.exists(`${log.folder}/${name}`))
       await copyIntact(context, { name, bytes: disk.stat(`${log.folder}/${name}`).size }, folders);

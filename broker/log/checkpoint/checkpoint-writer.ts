@@ -46,7 +46,7 @@ const emptyPoint = (log: PartitionLog): RecoveryPoint => ({
 
 /** Adds the fields that change without a sync of the log. Returns `before` if nothing has changed. */
 function presentState(stored: StoredPartition, before: WrittenLog | undefined): WrittenLog {
-  const { log, synced: source, compactionEnd } = stored;
+  const { log, synced: source, compactionEnd, unprovenEnd } = stored;
   const { topic, logStartOffset, cleanedOffset } = log;
   // A log that is being truncated may not have a point yet. Its start must be kept: the write-ahead log may release it now.
   const synced = source ?? {
@@ -63,10 +63,19 @@ function presentState(stored: StoredPartition, before: WrittenLog | undefined): 
     before.point.logStartOffset === logStartOffset &&
     before.point.cleanedOffset === cleanedOffset &&
     before.point.compactionEnd === compactionEnd &&
+    before.point.unprovenEnd === unprovenEnd &&
     before.point.highWatermark === highWatermark
   )
     return before;
-  const point = { ...synced.point, topic, logStartOffset, cleanedOffset, compactionEnd, highWatermark };
+  const point = {
+    ...synced.point,
+    topic,
+    logStartOffset,
+    cleanedOffset,
+    compactionEnd,
+    unprovenEnd,
+    highWatermark,
+  };
   return { ...synced, point, source };
 }
 

@@ -41,15 +41,18 @@ async function syncNames(log: PartitionLog): Promise<void> {
 
 async function syncSegments(
   { context: { budget } }: LogStore,
-  log: PartitionLog,
+  stored: StoredPartition,
   from: number,
 ): Promise<void> {
+  const { log } = stored;
   for (const [index, segment] of log.segments.slice(log.segmentIndexFor(from)).entries()) {
     if (index % 64 === 63 && budget.isSpent()) await budget.nextSlice();
     if (log.closed) return;
     const hasNewIndexes = segment.sealed && segment.indexes.isDue;
     // These files may be new.
-    if (segment.transactions.isDue || hasNewIndexes) log.namesDirty = true;
+    if (segment.transactions.isDue || hasNewIndexes || segment.proof.unsyncedWrites > 0)
+      log.namesDirty = true;
+    if (segment.proof.isIncomplete) stored.unprovenEnd = Math.max(stored.unprovenEnd, segment.nextOffset);
     await segment.sync();
     if (hasNewIndexes && !log.closed) await segment.indexes.sync();
   }
@@ -117,7 +120,7 @@ export async function syncLog(store: LogStore, stored: StoredPartition, tailByte
   // After a truncation the point may be in the middle of another batch. The next checkpoint covers the log.
   const isOutdated = (): boolean => log.closed || log.truncations !== truncations;
   await syncMetadata(log);
-  await syncSegments(store, log, from);
+  await syncSegments(store, stored, from);
   const indexed = log.closed ? undefined : await active.indexes.syncBelow(offset);
   if (indexed !== undefined && (last?.point.indexed === undefined || last.point.segment !== point.segment))
     log.namesDirty = true;

@@ -9,7 +9,7 @@ import type { SyncedLog } from '../stored-partition.ts';
  * A scan cannot find a new name, a new start or an epoch without records. Compaction and local retention change the segments below
  * `segment` and `compactionEnd`, which the scan would then take for a torn tail.
  */
-const fixedFields = ['topic', 'logStartOffset', 'epochs', 'segment', 'compactionEnd'] as const;
+const fixedFields = ['topic', 'logStartOffset', 'epochs', 'segment', 'compactionEnd', 'unprovenEnd'] as const;
 
 /** True if the log has only grown within its segment. */
 export function isPlainAdvance(before: SyncedLog, after: SyncedLog): boolean {

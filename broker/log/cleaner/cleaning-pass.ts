@@ -9,7 +9,7 @@ import { scanBatches, type ScannedBatch } from '../segment/batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import { decompressedPayload, storedBytesMax } from '../batch/decompressed-payload.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { proofOfScan } from '../segment/offset-proof.ts';
+import { proofOfScan } from '../segment/proof-checks.ts';
 import type { Segment } from '../segment/segment.ts';
 import { ReadAhead } from '../read/read-ahead.ts';
 import { CleaningAborted, type Pacer } from './pacer.ts';

@@ -125,14 +125,19 @@ export class LogCleaner {
       if (await this.#guarded(next, () => this.#clean(next!))) count++;
       else done.add(next);
     }
-    await this.#missingProofs.writeIfDue(this.statistics.lastRunAt, (stored) =>
+    await this.writeMissingProofs();
+    return count;
+  }
+
+  /** A broker without compaction needs this too. */
+  writeMissingProofs(): Promise<void> {
+    return this.#missingProofs.writeIfDue(this.#options.store.context.clock.monotonic(), (stored) =>
       this.#mustStop ||
       this.#options.store.state !== 'online' ||
       this.#options.stableOffset(stored) === undefined
         ? undefined
         : this.#newPass(stored),
     );
-    return count;
   }
 
   get #mustStop(): boolean {

@@ -1,27 +1,43 @@
-// Writes the offset proofs (`offset-proof.ts`) that no cleaning has left: those of sealed segments that were
-// compacted elsewhere, or by an older release. Their next cleaning may never come.
-//
-// A segment without gaps gets one too. Otherwise each start would have to scan it again.
+// Writes the offset proofs (`offset-proof.ts`) of the segments that Apache Kafka or an older release has
+// written. Any of them may have gaps, so each is read once. `unprovenEnd` of the log keeps the progress.
 
 import { DiskError } from '../../../common/port/disk.ts';
-import { CorruptLogError } from '../corrupt-log.ts';
 import type { LogStore } from '../log-store.ts';
-import { isProofCurrent, OffsetProofBuilder } from '../segment/offset-proof.ts';
+import { rebuildProof } from '../segment/proof-rebuild.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { StoredPartition } from '../stored-partition.ts';
-import { batchesIn, type CleaningPass } from './cleaning-pass.ts';
+import type { CleaningPass } from './cleaning-pass.ts';
 import { CleaningAborted } from './pacer.ts';
 
 const intervalMs = 60_000;
 /** A run begins no further segment after so many bytes. */
 const runBytesMax = 512 << 20;
-/** The look at a proof counts as so many bytes. */
-const lookBytes = 1 << 20;
+/** Opening a segment counts as so many bytes. */
+const openBytes = 256 << 10;
+
+/** Returns false if the segment is damaged. Rejects with DiskError and CleaningAborted. */
+export function proveSegment(segment: Segment, { pacer, counts }: CleaningPass): Promise<boolean> {
+  const { truncations, baseOffset } = segment;
+  const start = { position: 0, endBefore: baseOffset, before: 0 };
+  return rebuildProof(segment, start, {
+    rest(bytes) {
+      counts.bytesRead += bytes;
+      pacer.spend(bytes);
+      return pacer.rest();
+    },
+    check() {
+      pacer.check();
+      if (segment.removed || segment.truncations !== truncations)
+        throw new CleaningAborted('the log has changed');
+    },
+  });
+}
+
+const wasCompacted = ({ log, compactionEnd }: StoredPartition): boolean =>
+  Math.max(log.cleanedOffset, compactionEnd) > log.localStartOffset;
 
 export class MissingProofs {
   readonly #store: LogStore;
-  /** `truncations` of each segment that needs no further look. */
-  readonly #seen = new WeakMap<Segment, number>();
   #dueAt: number | undefined;
 
   constructor(store: LogStore) {
@@ -35,49 +51,38 @@ export class MissingProofs {
   ): Promise<void> {
     if (now < (this.#dueAt ??= now + intervalMs)) return;
     this.#dueAt = now + intervalMs;
-    const { budget } = this.#store.context;
+    const logs = [...this.#store.partitions()].filter(({ unprovenEnd }) => unprovenEnd > 0);
     let bytes = 0;
-    for (const stored of this.#store.partitions()) {
-      const { copiedGaps } = stored;
-      const compactedEnd = Math.max(stored.log.cleanedOffset, stored.compactionEnd);
-      const end = Math.min(Math.max(compactedEnd, copiedGaps?.end ?? 0), stored.recoverySegment);
-      if (end <= stored.log.localStartOffset) continue;
-      if (budget.isSpent()) await budget.nextSlice();
-      for (const segment of stored.log.segments.slice(0, -1)) {
-        if (segment.baseOffset >= end) break;
-        if (segment.baseOffset >= compactedEnd && segment.nextOffset <= (copiedGaps?.from ?? 0)) continue;
-        if (segment.size === 0 || this.#seen.get(segment) === segment.truncations) continue;
+    for (const stored of new Set([...logs.filter(wasCompacted), ...logs]))
+      while (stored.unprovenEnd > 0) {
+        if (bytes >= runBytesMax) return;
         const pass = passOf(stored);
         if (pass === undefined) break;
-        await this.#prove(segment, pass);
-        bytes += lookBytes + pass.counts.bytesRead;
-        if (bytes >= runBytesMax) return;
+        const hasAdvanced = await this.#proveNewest(stored, pass);
+        bytes += openBytes + pass.counts.bytesRead;
+        if (!hasAdvanced) break;
       }
-    }
   }
 
-  /** Only a full disk leads to another attempt. No failure takes records out of service. */
-  async #prove(segment: Segment, pass: CleaningPass): Promise<void> {
-    const { log, pacer } = pass;
-    const { truncations } = segment;
-    const rest = async (): Promise<void> => {
-      await pacer.rest();
-      pacer.check();
-      if (segment.truncations !== truncations) throw new CleaningAborted('the log was truncated');
-    };
+  /** Returns false if the next run must try again. No failure takes records out of service. */
+  async #proveNewest(stored: StoredPartition, pass: CleaningPass): Promise<boolean> {
+    const { log, unprovenEnd } = stored;
+    const index = log.segmentIndexFor(unprovenEnd - 1);
+    const segment = log.segments[index]!;
+    let reason: string | undefined;
     try {
-      await rest();
-      if (!(await isProofCurrent(segment))) {
-        const proof = new OffsetProofBuilder();
-        for await (const { bytes, start } of batchesIn(segment, pass)) proof.add(bytes, start);
-        if (!(await proof.write(segment, rest))) return;
-      }
+      segment.proof.isIncomplete = false;
+      if (segment.baseOffset < unprovenEnd && !(await proveSegment(segment, pass))) reason = 'it is damaged';
     } catch (error) {
-      if (error instanceof CleaningAborted || log.closed) return;
-      if (!(error instanceof CorruptLogError || error instanceof DiskError)) throw error;
-      const fields = { log: log.name, reason: error.message };
-      this.#store.context.logger.warn('a segment gets no checksums of its offsets', fields);
+      if (error instanceof CleaningAborted || log.closed) return false;
+      if (!(error instanceof DiskError)) throw error;
+      if (error.code !== 'io') return false;
+      reason = error.message;
     }
-    this.#seen.set(segment, truncations);
+    if (reason !== undefined)
+      this.#store.context.logger.warn('a segment gets no proof of its offsets', { log: log.name, reason });
+    if (segment.proof.isIncomplete || stored.unprovenEnd !== unprovenEnd) return false;
+    stored.unprovenEnd = index === 0 ? 0 : segment.baseOffset;
+    return true;
   }
 }

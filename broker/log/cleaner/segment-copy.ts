@@ -33,7 +33,7 @@ import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import type { ProducerEntry } from '../../core/partition/producer-state.ts';
 import { indexedTimestamp } from '../segment/batch-headers.ts';
 import type { ScannedBatch } from '../segment/batch-scan.ts';
-import { OffsetProofBuilder } from '../segment/offset-proof.ts';
+import { proveSegment } from './missing-proofs.ts';
 import type { AppendedBatch, Segment } from '../segment/segment.ts';
 import { deletionTime, emptied, recordStays, RecordsWriter, type RetentionRules } from './batch-retention.ts';
 import { batchesIn, type CleaningPass, eachRecord, opening, recordsOf } from './cleaning-pass.ts';
@@ -66,9 +66,7 @@ export class SegmentCopy {
   #nextOffset: number;
   #leaderEpoch = -1;
   /** The first `bytes` of the first input stay as they are, and are not copied yet. */
-  #deferred: { readonly segment: Segment; bytes: number } | undefined;
-  /** Of the deferred batches, or else of the output. */
-  #proof = new OffsetProofBuilder();
+  #deferred: { readonly segment: Segment; bytes: number; hasGap: boolean } | undefined;
   /** True when the copy differs from the input. */
   changed = false;
 
@@ -83,7 +81,7 @@ export class SegmentCopy {
   /** Copies `segment`. `isLast` marks the last input. Rejects with CorruptLogError, DiskError, CleaningAborted. */
   async add(segment: Segment, isLast: boolean): Promise<void> {
     await this.#copyDeferred();
-    if (segment.baseOffset === this.#output.baseOffset) this.#deferred = { segment, bytes: 0 };
+    if (segment.baseOffset === this.#output.baseOffset) this.#deferred = { segment, bytes: 0, hasGap: false };
     for await (const batch of batchesIn(segment, this.#pass)) {
       if (this.#rules.transactions.lacks(batch)) await this.#rules.transactions.load(batch);
       const ends = isLast && batch.position + batch.length === segment.size;
@@ -92,7 +90,7 @@ export class SegmentCopy {
       if (this.changed && this.#deferred !== undefined) await this.#copyDeferred();
       if (this.#deferred !== undefined) {
         this.#deferred.bytes += batch.length;
-        this.#proof.add(batch.bytes, batch.start);
+        this.#deferred.hasGap ||= batchBaseOffset(batch.bytes, batch.start) > this.#nextOffset;
         this.#nextOffset = batchLastOffset(batch.bytes, batch.start) + 1;
       } else if (copy !== undefined) await this.#put(copy);
     }
@@ -102,7 +100,7 @@ export class SegmentCopy {
     const deferred = this.#deferred;
     this.#deferred = undefined;
     if (deferred === undefined || deferred.bytes === 0) return;
-    this.#proof = new OffsetProofBuilder();
+    this.#nextOffset = this.#output.baseOffset;
     for await (const batch of batchesIn(deferred.segment, this.#pass)) {
       if (batch.position >= deferred.bytes) return;
       await this.#put(this.#asItIs(batch));
@@ -118,18 +116,16 @@ export class SegmentCopy {
       this.#gather(this.#withCrc(gapBatch(this.#nextOffset, nextOffset, this.#leaderEpoch)));
     }
     this.#write();
+    this.#pass.pacer.check();
+    this.#output.proof.seal(nextOffset);
   }
 
-  /** Stores the checksums of the base offsets beside the output, or beside the input that stays as it is. */
+  /** An input that stays as it is may lack its offset proof. */
   async writeProof(): Promise<void> {
-    const { pacer } = this.#pass;
-    const segment = this.#deferred?.segment ?? this.#output;
-    if (this.#proof.hasGaps(segment))
-      await this.#proof.write(segment, async () => {
-        await pacer.rest();
-        pacer.check();
-      });
-    pacer.check();
+    const input = this.#deferred;
+    if (input?.hasGap === true && (await input.segment.proof.read(0, 0)) === undefined)
+      await proveSegment(input.segment, this.#pass);
+    this.#pass.pacer.check();
   }
 
   /** Returns the batch for the copy, or undefined when it is removed. */
@@ -286,10 +282,10 @@ export class SegmentCopy {
     const isEmpty = batchRecordsCount(bytes, 0) === 0;
     const maxTimestamp = indexedTimestamp(bytes, 0);
     this.#buffers.push(bytes);
-    this.#proof.add(bytes, 0);
+    const followsGap = batchBaseOffset(bytes, 0) > this.#nextOffset;
     // Without its marker, a consumer would also skip the next transactions of the producer.
     const aborted = isEmpty ? undefined : transactions.abortedAt(batchProducerId(bytes, 0), lastOffset);
-    this.#batches.push({ length: batchBytes(bytes, 0), lastOffset, maxTimestamp, aborted });
+    this.#batches.push({ length: batchBytes(bytes, 0), lastOffset, maxTimestamp, aborted, followsGap });
     this.#bytes += bytes.length;
     this.#nextOffset = lastOffset + 1;
     this.#leaderEpoch = batchLeaderEpoch(bytes, 0);

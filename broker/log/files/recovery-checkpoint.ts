@@ -40,6 +40,8 @@ export interface RecoveryPoint {
   readonly cleanedOffset?: number;
   /** See `StoredPartition.compactionEnd`. Missing in checkpoints of earlier releases. */
   readonly compactionEnd?: number;
+  /** See `StoredPartition.unprovenEnd`. Missing in checkpoints of earlier releases. */
+  readonly unprovenEnd?: number;
   /** Everything below was replicated. Missing in checkpoints of earlier releases. */
   readonly highWatermark?: number;
   /**

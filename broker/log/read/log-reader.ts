@@ -22,7 +22,7 @@ import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { areIntact, type ScanOptions } from '../segment/batch-scan.ts';
 import type { IndexEntry } from '../segment/index-file.ts';
-import { hasOffsetProof, provenEnd } from '../segment/offset-proof.ts';
+import { hasOffsetProof, provenEnd } from '../segment/proof-checks.ts';
 import type { Segment } from '../segment/segment.ts';
 import { type FilePlace, type ReadRange, type ReadResult, releaseRead } from './read-result.ts';
 

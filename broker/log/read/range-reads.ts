@@ -13,7 +13,7 @@ import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import { resetProducerId } from '../../core/partition/producer-id-ranges.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { hasEnded } from '../segment/index-file.ts';
-import { hasOffsetProof, provenEnd } from '../segment/offset-proof.ts';
+import { hasOffsetProof, provenEnd } from '../segment/proof-checks.ts';
 import type { Segment } from '../segment/segment.ts';
 import { readBytesMax } from './log-reader.ts';
 import { verifiedCopy } from './range-copy.ts';

@@ -33,6 +33,7 @@ import {
 import { syncReadBytesMax } from './recovery-reads.ts';
 import { ScannedTail } from './scanned-tail.ts';
 import { Segment, segmentBaseOffset } from '../segment/segment.ts';
+import { rebuildProof } from '../segment/proof-rebuild.ts';
 import { isLeftOver } from '../segment/segment-swap.ts';
 import { dropTruncated, finishDeletions, listNames, segmentsIn } from './segment-list.ts';
 import { fileNames, newestSnapshot, removeSnapshots } from '../files/snapshot-files.ts';
@@ -116,11 +117,36 @@ const batchesPerStep = 64;
 
 type TailEnd = ScanEnd | { readonly kind: 'truncated'; readonly position: number };
 
+/** The place in a segment where the last checkpoint ends. `hasGap` is about the batches after it. */
+interface UncoveredPart {
+  position: number;
+  endBefore: number;
+  hasGap: boolean;
+}
+
+/** After a crash, the proof may lack entries of this part, or have those of lost or truncated batches. */
+async function recoverProof({ options }: Recovery, segment: Segment, part: UncoveredPart): Promise<void> {
+  const { budget, truncatedTo } = options;
+  const { position, endBefore } = part;
+  if (truncatedTo <= segment.nextOffset) segment.proof.replaceFrom(position, []);
+  else if (!segment.sealed) segment.proof.replaceFrom(segment.size, []);
+  await rebuildProof(
+    segment,
+    { position, endBefore, before: 0 },
+    { rest: () => (budget.isSpent() ? budget.nextSlice() : undefined) },
+  );
+}
+
 /** Scans `segment` from `start` and applies each batch. Returns why and where the scan ended. */
 async function scanFrom(
   recovery: Recovery,
   segment: Segment,
-  start: { readonly position: number; readonly offset: number; readonly durableOffset: number },
+  start: {
+    readonly position: number;
+    readonly offset: number;
+    readonly durableOffset: number;
+    readonly uncovered: UncoveredPart;
+  },
   buffer: Uint8Array | undefined,
 ): Promise<TailEnd> {
   const { context, reads, point, budget } = recovery.options;
@@ -151,6 +177,10 @@ async function scanFrom(
         const batch = bytes.subarray(at, at + step.value.length);
         recovery.scanned.add({ baseOffset, crc: batchCrc(bytes, at) });
         recovery.scanned.hasHole ||= firstHole(batch, segment.nextOffset) !== undefined;
+        start.uncovered.hasGap ||= baseOffset > segment.nextOffset;
+      } else {
+        start.uncovered.position = step.value.position + step.value.length;
+        start.uncovered.endBefore = batchLastOffset(bytes, at) + 1;
       }
       segment.nextOffset = batchLastOffset(bytes, at) + 1;
     }
@@ -176,7 +206,7 @@ function requireSynced({ options }: Recovery, { logPath, nextOffset }: Segment, 
 async function scanSegment(
   recovery: Recovery,
   segment: Segment,
-  start: { readonly position: number; readonly offset: number },
+  start: { readonly position: number; readonly offset: number; readonly uncovered: UncoveredPart },
   durableOffset: number,
 ): Promise<boolean> {
   const { reads } = recovery.options;
@@ -261,7 +291,10 @@ async function scanTail(recovery: Recovery, segments: Segment[]): Promise<void> 
     // One byte less than the start position, so that the next checkpoint syncs the file. An earlier recovery may have truncated it
     // here, and the process may have died before that was durable.
     segment.syncedBytes = start.position - 1;
-    const whole = await scanSegment(recovery, segment, start, begin.durableOffset);
+    const uncovered = { position: start.position, endBefore: start.offset, hasGap: false };
+    const whole = await scanSegment(recovery, segment, { ...start, uncovered }, begin.durableOffset);
+    if (uncovered.hasGap || (segment.proof.exists && segment.nextOffset >= begin.durableOffset))
+      await recoverProof(recovery, segment, uncovered);
     if (!whole) return dropLater(recovery, segments, index, begin.durableOffset);
     const next = segments[index + 1];
     if (next === undefined) return;
@@ -322,12 +355,14 @@ async function loadTransactions(
 /** Opens the folder. Throws DamagedLogError and DiskError. */
 export async function openPartition(given: OpenPartitionOptions): Promise<OpenedPartition> {
   const { context } = given;
-  const listed = await listNames(given);
+  const { listed, swapped } = await listNames(given);
   const { offset: localStart, names } = recoverLocalStart(context, listed, given.truncatedTo);
   // The segments need only reach back to the local start.
   const logStartOffset = Math.max(given.logStartOffset, localStart);
   const options = { ...given, logStartOffset, point: validPoint(given, names) };
   const { segments, removed } = await segmentsIn(names, options);
+  // The files of a swap are renamed one by one, so the crash may have lost the proof.
+  for (const { baseOffset, proof } of segments) proof.isIncomplete = swapped.includes(baseOffset);
   const wasTruncated = dropTruncated(options, segments);
   const { deleted, hasSaved } = await saveDeletedProducers(options, segments, names);
   const hasDeleted = finishDeletions(options, segments);
@@ -424,6 +459,7 @@ function finish(recovery: Recovery, found: readonly Segment[]): OpenedPartition 
     removedFiles: removed.map((name) => `${context.directory}/${name}`),
     truncatedBytes: recovery.truncatedBytes,
     changed:
+      segments.some(({ proof }) => proof.isIncomplete) ||
       recovery.namesChanged ||
       recovery.snapshots.notedUpTo(end).length > 0 ||
       !isAsCheckpointed(recovery, segments),

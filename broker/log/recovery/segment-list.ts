@@ -20,15 +20,17 @@ function maySwapEndAt(
 }
 
 /** Finishes the swaps of compaction that a crash interrupted, then lists the files. Rejects with DamagedLogError, DiskError. */
-export async function listNames(options: OpenPartitionOptions): Promise<readonly string[]> {
+export async function listNames(
+  options: OpenPartitionOptions,
+): Promise<{ readonly listed: readonly string[]; readonly swapped: readonly number[] }> {
   const { context } = options;
   const list = (): string[] => context.disk.list(context.directory).map((entry) => entry.name);
   const names = list();
-  if (!names.some(isLeftOver)) return names;
+  if (!names.some(isLeftOver)) return { listed: names, swapped: [] };
   const mayEndAt = (end: number): boolean => maySwapEndAt(options, names, end);
   const damagedSwap = await finishSwaps(context, names, mayEndAt);
   if (damagedSwap !== undefined) throw new DamagedLogError(`${damagedSwap} was durable and is damaged`);
-  return list();
+  return { listed: list(), swapped: names.flatMap((name) => segmentBaseOffset(name, '.log.swap') ?? []) };
 }
 
 /** Tells the indexes of `segment` which entries are durable. Returns false if its files may be stale. */
@@ -42,6 +44,16 @@ function trustIndexes(segment: Segment, { context, clean, point }: OpenPartition
   if (!isSynced && own?.indexed === undefined) return false;
   indexes.trust(isSynced ? 'files' : 'mark', own?.indexed);
   return true;
+}
+
+/** Returns false if it has removed the file, because an older release may have changed the segment. */
+function keepProof(segment: Segment, { context, point }: OpenPartitionOptions): boolean {
+  const { proof, sealed, baseOffset } = segment;
+  proof.exists = point === undefined || point.unprovenEnd !== undefined;
+  // No release compacts the segments that a recovery scans.
+  proof.isCurrent = !sealed || baseOffset >= (point?.segment ?? Infinity);
+  if (!proof.exists) context.disk.remove(segment.path('.offsetproof'));
+  return proof.exists;
 }
 
 /** Opens no file. Rejects with DiskError. */
@@ -71,7 +83,7 @@ export async function segmentsIn(
       base === empty ? new Segment(context, base, 0, next) : Segment.stored(context, base, next);
     segments.push(segment);
     segment.sealed = index < bases.length - 1;
-    segment.hasOffsetProof = present.has(`${segmentName(base)}.offsetproof`);
+    if (present.has(`${segmentName(base)}.offsetproof`) && !keepProof(segment, options)) removed = true;
     if (trustIndexes(segment, options) || clean) continue;
     if (!['.index', '.timeindex'].some((suffix) => present.has(`${segmentName(base)}${suffix}`))) continue;
     segment.indexes.removeFiles();

@@ -218,6 +218,7 @@ function addOpened(opening: Opening, { identity, config, opened }: OpenedFolder)
   if (point !== undefined) opening.pointOf.set(stored, point);
   stored.log.cleanedOffset = (point?.cleanedOffset ?? 0) as Offset;
   stored.compactionEnd = point?.compactionEnd ?? 0;
+  stored.unprovenEnd = point?.unprovenEnd ?? stored.log.logEndOffset;
   stored.highWatermark = (point?.highWatermark ?? 0) as Offset;
   stored.log.recoveryPoint = (opening.wasClean ? stored.log.writtenOffset : (point?.offset ?? 0)) as Offset;
   if (point !== undefined) opening.checkpointer.adopt(stored, point);

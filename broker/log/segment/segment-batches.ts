@@ -4,7 +4,7 @@ import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { areIntact, scanBatches, type ScannedBatch } from './batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { proofOfScan } from './offset-proof.ts';
+import { proofOfScan } from './proof-checks.ts';
 import type { Segment } from './segment.ts';
 
 /**

@@ -5,6 +5,7 @@ import type { AbortedTxn } from '../../../common/protocol/generated/record/abort
 import type { IndexedBatch } from './batch-headers.ts';
 import { syncAndRelease } from './file-pool.ts';
 import type { SegmentContext } from './indexed-segment.ts';
+import { OffsetProof } from './offset-proof.ts';
 import { SegmentIndexes } from './segment-indexes.ts';
 import { SegmentRanges } from './segment-ranges.ts';
 import { TransactionIndex } from './transaction-index.ts';
@@ -30,6 +31,8 @@ const segmentSuffixes = ['.log', '.index', '.timeindex', '.txnindex', '.timeproo
 export interface AppendedBatch extends IndexedBatch {
   /** The transaction that this marker aborts. */
   readonly aborted?: AbortedTxn | undefined;
+  /** Offsets are missing before this batch. */
+  readonly followsGap: boolean;
 }
 
 export class Segment {
@@ -55,8 +58,7 @@ export class Segment {
   readonly indexes: SegmentIndexes;
   /** See `IndexedSegment`. */
   indexVersion = 0;
-  /** See `offset-proof.ts`. */
-  hasOffsetProof = false;
+  readonly proof: OffsetProof = new OffsetProof(this);
   /** The segment accepts no more appends. */
   sealed = false;
   #stage: SegmentStage = '';
@@ -104,6 +106,9 @@ export class Segment {
   ): void {
     const { files } = this.context;
     this.indexes.beforeAppend();
+    let hasGap = false;
+    for (let index = 0; index < batches.length; index++) hasGap ||= batches[index]!.followsGap;
+    if (hasGap) this.proof.add(buffers);
     const file = files.use(this.logPath);
     file.writeSync(buffers, this.size);
     // Compaction appends without a time. Its copies are verified at their first read.
@@ -125,6 +130,7 @@ export class Segment {
   undoAppend(size: number): void {
     this.context.files.use(this.logPath).truncate(size);
     this.syncedBytes = Math.min(this.syncedBytes, size) - 1;
+    this.proof.replaceFrom(size, []);
   }
 
   /** Newest record timestamp. Undefined until `indexes.complete` has found it. */
@@ -165,6 +171,7 @@ export class Segment {
     this.context.files.use(this.logPath).truncate(position);
     // The truncation must be synced too. Otherwise the removed bytes, or zeros in their place, could reappear after a crash.
     this.syncedBytes = Math.min(this.syncedBytes, position) - 1;
+    this.proof.replaceFrom(position, []);
     this.forgetBeyond(position, nextOffset);
     if (position > 0) return;
     this.firstTimestamp = -1;
@@ -182,9 +189,10 @@ export class Segment {
     this.transactions.truncate(nextOffset);
   }
 
-  /** Syncs the log file, and the list of aborted transactions. Rejects with DiskError. */
+  /** Syncs the log file, its proof, and the list of aborted transactions. Rejects with DiskError. */
   async sync(): Promise<void> {
     if (!this.removed && this.transactions.isDue) await this.transactions.sync();
+    if (this.proof.unsyncedWrites > 0) await this.proof.sync();
     await this.syncRecords();
   }
 

@@ -6,6 +6,14 @@ import { ReadPath } from '../../../broker/host/replication/read/read-path.ts';
 import { storageLimits } from '../../../broker/limits.ts';
 import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
 import { writeCheckedFile } from '../../../broker/log/files/atomic-file.ts';
+import {
+  readRecoveryCheckpoint,
+  replaceRecoveryCheckpoint,
+} from '../../../broker/log/files/recovery-checkpoint.ts';
+import { closeLogStore } from '../../../broker/log/recovery/store-open.ts';
+import { truncateLog } from '../../../broker/log/truncation.ts';
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
+import { placeBatch } from '../../../common/protocol/record-batch.ts';
 import { offsetAfter, recordCountOf } from '../../../broker/log/read/log-reader.ts';
 import { batchesFrom } from '../../../broker/log/segment/segment-batches.ts';
 import { ChunkPool } from '../../../common/base/chunk.ts';
@@ -124,6 +132,7 @@ test('a proof that is damaged, short, or from before the last cleaning is not us
   const proof = fixture.disk.readFile(proofPath(fixture));
   const expected = recordCountOf((await fixture.cold(0)).parts);
   const damaged = [...proof.keys()].flatMap((at) => [withFlippedBit(proof, at), proof.slice(0, at)]);
+  await fixture.restart();
   for (const bytes of [outdated, ...damaged]) {
     writeCheckedFile(fixture.disk, proofPath(fixture), bytes);
     assert.equal(recordCountOf((await fixture.cold(0)).parts), expected);
@@ -144,60 +153,161 @@ async function idleForMinute(fixture: CompactionFixture): Promise<void> {
   assert.equal(await fixture.cleaner.run(), 0);
 }
 
-for (const state of ['missing', 'short', 'outdated'] as const)
-  test(`a proof that is ${state} is written without a cleaning`, async () => {
-    const fixture = await withGaps();
-    const outdated = fixture.disk.readFile(proofPath(fixture));
-    await fixture.append(keyed(['key 0'], 700));
-    await fixture.clean();
-    if (state === 'missing') fixture.disk.remove(proofPath(fixture));
-    else if (state === 'short') fixture.disk.open(proofPath(fixture), 'write').truncate(16);
-    else writeCheckedFile(fixture.disk, proofPath(fixture), outdated);
+/** Copies equal batches to these offsets, so that only their places tell them apart. */
+function copy({ opened: { store }, stored }: CompactionFixture, offsets: readonly number[]): void {
+  for (const offset of offsets) {
+    const batch = keyed(['key']);
+    placeBatch(batch, 0, offset as Offset, 0 as LeaderEpoch);
+    store.adopt(stored, batch, undefined);
+  }
+  store.endOfTurn();
+}
+
+/** The topic is not compacted, and the segment stays active. */
+async function withCopied(offsets: readonly number[]): Promise<CompactionFixture> {
+  const fixture = await CompactionFixture.open({ config: { cleanupPolicy: ['delete'] } });
+  copy(fixture, offsets);
+  await fixture.opened.checkpointer.run();
+  return fixture;
+}
+
+/** The first segment must be readable, and must show each move of a batch by one offset. */
+async function assertProven(fixture: CompactionFixture, offsets: readonly number[], step = 1): Promise<void> {
+  assert.equal(recordCountOf((await fixture.cold(0)).parts), offsets.length);
+  for (let index = 0; index < offsets.length; index += step) {
+    const offset = offsets[index]!;
+    for (const claimed of [offset - 1, offset + 1]) {
+      claim(fixture, index, claimed);
+      await assert.rejects(fixture.cold(offset, 1), CorruptLogError, `${offset} claims ${claimed}`);
+    }
+    claim(fixture, index, offset);
+  }
+}
+
+/** Restarts from a checkpoint as release 0.3.0 writes it. */
+async function upgrade(fixture: CompactionFixture): Promise<void> {
+  const { store, checkpointer } = fixture.opened;
+  await closeLogStore(store, checkpointer, 1);
+  const { points } = (await readRecoveryCheckpoint(store.context))!;
+  for (const point of points.values()) Reflect.deleteProperty(point, 'unprovenEnd');
+  await replaceRecoveryCheckpoint(store.context, [...points.values()]);
+  await fixture.start();
+}
+
+test('copied batches are proven from their write on, through restarts and a roll', async () => {
+  const fixture = await withCopied([0, 1]);
+  assert.ok(!fixture.disk.exists(proofPath(fixture)));
+  await fixture.restart();
+  copy(fixture, [5, 6, 10]);
+  await assertProven(fixture, [0, 1, 5, 6, 10]);
+  await fixture.opened.checkpointer.run();
+  await fixture.cutPower();
+  copy(fixture, [14]);
+  fixture.log.roll();
+  await fixture.restart();
+  await assertProven(fixture, [0, 1, 5, 6, 10, 14]);
+});
+
+test('copied batches are proven in a segment with hundreds of gaps', async () => {
+  const offsets = Array.from({ length: 700 }, (_, index) => 4 * index + 2);
+  const fixture = await withCopied(offsets.slice(0, 400));
+  copy(fixture, offsets.slice(400));
+  await assertProven(fixture, offsets, 23);
+});
+
+test('copied batches are proven after a truncation, where others had their positions', async () => {
+  const fixture = await withCopied([2, 6, 10, 14]);
+  fixture.log.roll();
+  await fixture.restart();
+  await truncateLog(fixture.log, 7 as Offset, () => undefined);
+  copy(fixture, [7]);
+  copy(fixture, [12]);
+  await assertProven(fixture, [2, 6, 7, 12]);
+});
+
+test('copied batches are proven after a power cut, whichever writes it loses', async () => {
+  for (let seed = 1; seed <= 12; seed++) {
+    const fixture = await CompactionFixture.open({ seed });
+    copy(fixture, [2, 6]);
+    await fixture.opened.checkpointer.run();
+    copy(fixture, [10, 14]);
+    await (seed % 2 === 0
+      ? fixture.log.active.syncRecords()
+      : fixture.disk.open(proofPath(fixture), 'create').sync());
+    await fixture.cutPower();
+    const end = fixture.log.logEndOffset;
+    copy(fixture, [end]);
+    await assertProven(fixture, [...[2, 6, 10, 14].filter((offset) => offset < end), end]);
+  }
+});
+
+test('a recovery does not hide a moved batch after the last checkpoint', async () => {
+  const fixture = await withCopied([2]);
+  copy(fixture, [6, 10]);
+  claim(fixture, 1, 5);
+  await fixture.log.active.sync();
+  await fixture.cutPower();
+  await assert.rejects(fixture.cold(6), CorruptLogError);
+});
+
+for (const state of ['active', 'sealed'] as const)
+  test(`a segment that an older release has changed is readable, and gets a new proof: ${state}`, async () => {
+    const fixture = await withCopied([2, 6, 10]);
+    if (state === 'sealed') fixture.log.roll();
+    claim(fixture, 1, 8);
+    await upgrade(fixture);
+    assert.equal(offsetAfter(await fixture.cold(0)), 11);
     await fixture.restart();
     await idleForMinute(fixture);
-    claim(fixture, 8, 37);
-    await assert.rejects(fixture.cold(39), CorruptLogError);
+    await fixture.restart();
+    await assertProven(fixture, [2, 8, 10]);
   });
 
-test('a segment without gaps is not scanned again after a restart', async (context) => {
-  const fixture = await CompactionFixture.open();
-  for (const key of ['a', 'b', 'c']) await fixture.append(keyed([key], 20_000));
-  await fixture.clean();
-  await fixture.restart();
+test('batches that are copied during the scan of an older segment are proven too', async () => {
+  const offsets = [2, 6];
+  const fixture = await withCopied(offsets);
+  await upgrade(fixture);
+  fixture.tickMs = 1;
+  fixture.onRest = () => {
+    if (offsets.length === 5) return;
+    offsets.push(offsets.at(-1)! + 4);
+    copy(fixture, offsets.slice(-1));
+  };
   await idleForMinute(fixture);
-  await fixture.restart();
-  const { log } = fixture;
-  const { mock } = context.mock.method(log.context.files.use(log.segments[0]!.logPath), 'read');
-  await idleForMinute(fixture);
-  assert.deepEqual(
-    mock.calls.map((call) => call.arguments[0].length < 5_000),
-    [true],
-  );
+  await assertProven(fixture, [2, 6, 10, 14, 18]);
 });
 
-test('a new proof does not hide a moved batch that the rest of the old one shows', async () => {
+test('a proof is not used if its segment was compacted, and no checkpoint says so', async () => {
+  const before = await withCopied([2, 6, 10]);
+  const fixture = await withCopied([6, 10]);
+  for (const { log } of [before, fixture]) log.roll();
+  copy(fixture, [11]);
+  writeCheckedFile(fixture.disk, proofPath(fixture), before.disk.readFile(proofPath(before)));
+  await fixture.restart();
+  assert.equal(offsetAfter(await fixture.cold(0)), 11);
+});
+
+test('a cleaned segment gets its proof again if a crash during its swap has lost it', async () => {
   const fixture = await withGaps();
-  fixture.disk.open(proofPath(fixture), 'write').truncate(16);
-  claim(fixture, 1, 5);
-  await fixture.restart();
-  await idleForMinute(fixture);
-  await assert.rejects(fixture.cold(7), CorruptLogError);
-});
-
-test('only the copied segment with gaps gets a proof in a topic that is not compacted', async () => {
-  const source = await withGaps();
-  const fixture = await CompactionFixture.open({ config: { cleanupPolicy: ['delete'] } });
-  const { store, checkpointer } = fixture.opened;
-  for (const batch of source.batches()) store.adopt(fixture.stored, batch, undefined);
-  store.endOfTurn();
-  await checkpointer.run();
-  for (const key of ['a', 'b']) {
-    fixture.log.roll();
-    await fixture.append(keyed([key]));
-  }
-  await checkpointer.run();
+  const { logPath } = fixture.log.segments[0]!;
+  await closeLogStore(fixture.opened.store, fixture.opened.checkpointer, 1);
+  fixture.disk.rename(logPath, `${logPath}.swap`);
+  await fixture.start();
+  await fixture.opened.checkpointer.run();
   await idleForMinute(fixture);
   claim(fixture, 6, 25);
   await assert.rejects(fixture.cold(27), CorruptLogError);
-  assert.equal(fixture.log.segments.filter(({ hasOffsetProof }) => hasOffsetProof).length, 1);
+});
+
+test('an older segment without gaps is scanned only once, and gets no file', async (context) => {
+  const fixture = await withCopied([0, 1, 2]);
+  await upgrade(fixture);
+  for (const reads of [1, 0]) {
+    const { log } = fixture;
+    const { mock } = context.mock.method(log.context.files.use(log.active.logPath), 'read');
+    await idleForMinute(fixture);
+    assert.equal(mock.callCount(), reads);
+    await fixture.restart();
+  }
+  assert.ok(!fixture.disk.exists(proofPath(fixture)));
 });

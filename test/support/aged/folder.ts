@@ -94,6 +94,8 @@ function writeOwnCheckpoint(folder: string, partitions: readonly AgedPartition[]
       walGroup,
       highWatermark: point.offset,
       compactionEnd: point.cleanedOffset,
+      // The broker has aged with this release, so it needs no scan for offset proofs.
+      unprovenEnd: 0,
     };
     return `${JSON.stringify(line)}\n`;
   });
