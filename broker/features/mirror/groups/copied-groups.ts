@@ -28,6 +28,12 @@ export async function forEachCopiedOffset(
     }
 }
 
+/** The names of the topics whose start offsets a mirror has copied. Empty for other types of groups. */
+export function copiedShareTopics(machine: GroupMachine, groupId: string): string[] {
+  const copied = machine.shareGroup(groupId)?.topics.copied ?? [];
+  return [...copied].flatMap((topicId) => machine.view.catalog.visibleById(topicId)?.name ?? []);
+}
+
 /** Also true without a `machine`, because the offsets are unknown while this broker has not loaded the group. */
 export function mayHaveCopiedOffsets(machine: GroupMachine | undefined, groupId: string): boolean {
   if (machine === undefined || machine.shareGroup(groupId)?.topics.copied !== undefined) return true;

@@ -16,7 +16,7 @@ import type { GroupMachine } from '../../../core/group/group-machine.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
 import { FinalProgress } from '../rules/groups/final-progress.ts';
 import { mirrorProblem, sourceProblem } from '../source/source-problem.ts';
-import { type OffsetVisitor, forEachCopiedOffset } from './copied-groups.ts';
+import { copiedShareTopics, type OffsetVisitor, forEachCopiedOffset } from './copied-groups.ts';
 import { activeMachines, type GroupCopyDependencies } from './group-copy-dependencies.ts';
 import type { GroupSource } from './group-source.ts';
 import { chunksOf, copyGroups, type GroupCopy } from './offset-copier.ts';
@@ -89,7 +89,7 @@ export class FinalOffsets {
       const questions = chunk.map((groupId) => ({
         ...questionOf(listing, groupId),
         // Only an explicit answer removes a copied offset that was deleted in the source cluster.
-        namedTopics: [...machineOf.get(groupId)!.committed(groupId).keys()].flatMap(
+        namedTopics: topicsWithOffsets(machineOf.get(groupId)!, groupId).flatMap(
           (name) => topics.get(name) ?? [],
         ),
       }));
@@ -120,6 +120,9 @@ export class FinalOffsets {
       if (topicIds.has(topicId)) groupIds.add(groupId);
     };
     await forEachCopiedOffset(timers, machines, addUnlisted, listing.groups);
+    for (const machine of machines)
+      for (const groupId of machine.view.shares.keys())
+        if (copiedShareTopics(machine, groupId).some((name) => topics.has(name))) groupIds.add(groupId);
     const missing = new Map<string, GroupMachine>();
     for (const groupId of groupIds) {
       if (!this.#source.covers(groupId)) continue;
@@ -129,6 +132,11 @@ export class FinalOffsets {
     return missing;
   }
 }
+
+const topicsWithOffsets = (machine: GroupMachine, groupId: string): string[] => [
+  ...machine.committed(groupId).keys(),
+  ...copiedShareTopics(machine, groupId),
+];
 
 const problemOf = (groupId: string, copy: GroupCopy | Error): MirrorProblem =>
   copy instanceof Error

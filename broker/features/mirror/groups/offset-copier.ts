@@ -22,6 +22,7 @@ import { type GroupQuestion, type ReadOptions, readSourceGroups, type SourceGrou
 import { type OffsetInCopy, SourceHistories } from './source-histories.ts';
 import type { SourceOffset } from './source-offsets.ts';
 import { localUse } from '../rules/groups/started-topics.ts';
+import { noShareTopics, type ShareTopics } from '../../share-groups/rules/group/share-topics.ts';
 
 export interface CopierDependencies extends LocalEndDependencies {
   readonly store: OffsetStore;
@@ -137,12 +138,40 @@ function offsetsOfOrder(
   });
 }
 
+/** When a share group moves here: the copied topics for which the source cluster has no offsets any more. */
+function deletedShareTopics(
+  { order, histories }: CopyFacts,
+  { members, isShare, offsets }: SourceGroup,
+  { copied, initialized }: ShareTopics,
+): ReadonlySet<TopicId> {
+  if (copied === undefined || !order.needsStable || members > 0) return new Set();
+  const answered = new Set(offsets.map(({ topic }) => topic));
+  const isDeleted = (topic: TopicImage): boolean => {
+    // A share group lists only the topics that it has. A deleted group is asked by name, and answers -1.
+    const isMissing = isShare ? !answered.has(topic.name) : answered.has(topic.name);
+    // The offsets are also missing if their topic is hidden or replaced, or a fold has removed the partitions.
+    const places = Array.from(initialized.get(topic.id) ?? [], (partition) => ({
+      topic,
+      partition,
+      offset: 0,
+    }));
+    return (
+      isMissing &&
+      places.some((place) => histories.hasPartition(place)) &&
+      places.every((place) => histories.verdictOn(place) === 'same')
+    );
+  };
+  const topics = order.topics.values().filter((topic) => copied.has(topic.id) && isDeleted(topic));
+  return new Set(topics.map(({ id }) => id));
+}
+
 async function storeGroup(
   { store, groups }: CopierDependencies,
-  { pass, order, endOf, histories, found }: CopyFacts,
+  facts: CopyFacts,
   groupId: string,
   group: SourceGroup,
 ): Promise<GroupCopy | KafkaClientError> {
+  const { pass, order, endOf, histories, found } = facts;
   const machine = groups.machineOf(groupId);
   const offsets: OffsetToCopy[] = [];
   const unreached: UnreachedOffset[] = [];
@@ -177,6 +206,9 @@ async function storeGroup(
   const stored = await (group.isShare
     ? store.storeShared(pass, groupId, offsets)
     : store.storeCommitted(pass, groupId, offsets));
+  const deleted = deletedShareTopics(facts, group, machine?.shareGroup(groupId)?.topics ?? noShareTopics);
+  if (deleted.size > 0 && failure === undefined)
+    obstacle ??= (await store.deleteShared(pass, groupId, deleted)).obstacle;
   for (const { topicId, partition, source, endOffset } of stored.capped)
     unreached.push({ topic: names.get(topicId)!, partition, offset: Number(source.offset), endOffset });
   return (

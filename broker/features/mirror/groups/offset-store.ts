@@ -7,7 +7,7 @@
 // See `docs/internals/mirror.md#groups`.
 
 import { assert } from '../../../../common/base/assert.ts';
-import { wallMs } from '../../../../common/base/brand.ts';
+import { type TopicId, wallMs } from '../../../../common/base/brand.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import type { GroupMachine } from '../../../core/group/group-machine.ts';
@@ -25,7 +25,7 @@ import { isLocalCommit } from '../rules/groups/started-topics.ts';
 
 export interface OffsetStoreDependencies extends SummaryDependencies {
   readonly groups: Pick<CoordinatorHost, 'ask' | 'machineOf' | 'shards' | 'partitionOf'>;
-  readonly stateWorker: Pick<StateWorker, 'reset'>;
+  readonly stateWorker: Pick<StateWorker, 'reset' | 'work'>;
   readonly image: () => MetadataImage;
   readonly clock: Clock;
 }
@@ -167,6 +167,22 @@ export class OffsetStore {
     if (code === errorCode.NON_EMPTY_GROUP)
       return notStored('The start offsets of a share group can be copied only while it has no members here.');
     return code === errorCode.NONE ? { hasChanged: true, capped } : refused(code);
+  }
+
+  /** Deletes the copied start offsets of a share group. A group with members here keeps them. */
+  async deleteShared(
+    pass: CopyPass,
+    groupId: string,
+    topicIds: ReadonlySet<TopicId>,
+  ): Promise<StoredOffsets> {
+    const { stateWorker, groups } = this.#dependencies;
+    if (this.#machineFor(pass, groupId) === undefined) return outdated;
+    this.#beginWrite(pass, groupId);
+    const deleted = await groups.ask(groupId, 'deleteShares', { groupId, topicIds, isCopy: true });
+    if (deleted instanceof CoordinatorRefusal) return refused(deleted.errorCode);
+    if ('errorCode' in deleted) return { hasChanged: false, capped: [] };
+    const code = await stateWorker.work(groupId);
+    return code === errorCode.NONE ? { hasChanged: deleted.size > 0, capped: [] } : refused(code);
   }
 }
 

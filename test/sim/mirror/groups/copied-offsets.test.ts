@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { describeMirror } from '../../../../client/admin/mirrors.ts';
 import { deleteGroup } from '../../../../client/groups/groups.ts';
 import { resetShareOffsets, shareOffsets } from '../../../../client/share/share-offsets.ts';
+import { deleteShareGroupOffsetsApi } from '../../../../common/protocol/generated/delete-share-group-offsets.ts';
 import { readers } from '../../scenario/scenario-client.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { mirrorStory } from '../two-clusters.ts';
@@ -252,3 +253,46 @@ for (const end of ['a promotion', 'its first member here'] as const)
     },
     sides(),
   );
+
+for (const deleted of ['group', 'offsets'] as const)
+  for (const end of ['a promotion', 'its first member here'] as const)
+    mirrorStory(
+      `after the source has deleted the ${deleted}, a share group loses its copied offsets with ${end}`,
+      async (clusters) => {
+        const { source, target, world } = clusters;
+        const startOf = async (groupId: string): Promise<number | undefined> =>
+          (await shareOffsets(target.cluster, groupId, { withLag: false }))[0]?.startOffset;
+        await startMirror(clusters);
+        for (const groupId of ['other', readers])
+          await resetShareOffsets(source.cluster, groupId, [{ topic: orders, partition: 0, offset: 7 }]);
+        await target.eventually('the start offset is copied', async () => (await startOf(readers)) === 7);
+        const request = { groupId: readers, topics: [{ topicName: orders }] };
+        if (deleted === 'group') await deleteGroup(source.cluster, readers);
+        else await (await source.cluster.any()).request(deleteShareGroupOffsetsApi, request);
+        await world.sleep(roundsMs);
+        assert.equal(await startOf(readers), 7, 'the copy stays for a failover');
+        if (end === 'a promotion') {
+          await change(clusters, 'promote');
+          await untilPhase(clusters, 'promoted');
+        } else await new StoryMember(target, 'share').untilJoined();
+        assert.deepEqual([await startOf(readers), await startOf('other')], [undefined, 7]);
+      },
+      sides(),
+    );
+
+mirrorStory(
+  'a share group that has started here keeps its offsets when the source deletes it',
+  async (clusters) => {
+    const { source, target } = clusters;
+    await startMirror(clusters);
+    await resetShareOffsets(source.cluster, readers, [{ topic: orders, partition: 0, offset: 7 }]);
+    const moved = new StoryMember(target, 'share');
+    await moved.untilJoined();
+    await moved.leave();
+    await deleteGroup(source.cluster, readers);
+    await change(clusters, 'promote');
+    await untilPhase(clusters, 'promoted');
+    assert.equal((await shareOffsets(target.cluster, readers))[0]?.startOffset, 7);
+  },
+  sides(),
+);

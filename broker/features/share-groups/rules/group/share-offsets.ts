@@ -21,6 +21,8 @@ export interface ResetSharesCommand {
 export interface DeleteSharesCommand {
   readonly groupId: string;
   readonly topicIds: ReadonlySet<TopicId>;
+  /** True if a mirror asks. It deletes only offsets that it still copies. */
+  readonly isCopy?: boolean;
 }
 
 const ifEmpty = (draft: ShareDraft | GroupRefusal): ShareDraft | GroupRefusal =>
@@ -61,12 +63,14 @@ export function decideResetShares(
 /** Requests the deletion of the group's state for these topics. Returns those of them for which the group has state. */
 export function decideDeleteShares(
   view: ShareView,
-  { groupId, topicIds }: DeleteSharesCommand,
+  { groupId, topicIds, isCopy = false }: DeleteSharesCommand,
   now: WallMs,
 ): GroupDecision<ReadonlySet<TopicId> | GroupRefusal> {
   const draft = ifEmpty(shareDraftOf(view, groupId, now));
   if (draft instanceof GroupRefusal) return answered(draft);
-  const known = topicIds.intersection(topicIdsOf(draft.group.topics));
+  const { topics } = draft.group;
+  const copied = [...(topics.copied ?? [])].filter((id) => followsSource(view.catalog.visibleById(id) ?? {}));
+  const known = topicIds.intersection(isCopy ? new Set(copied) : topicIdsOf(topics));
   requestDeletion(draft, known);
   return draft.decision(known);
 }
