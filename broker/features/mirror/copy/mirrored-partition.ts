@@ -19,6 +19,7 @@ import type { CopyContext } from './copy-context.ts';
 import { FinalEnd } from './final-end.ts';
 import { MissingRecordsWatch } from './missing-records.ts';
 import { PartitionCopy } from './partition-copy.ts';
+import { noFailure, noProblem } from '../rules/outcomes.ts';
 
 /** A fetch that takes longer is reported. A copy that was not at the source's end for this time is not current. */
 const silenceMsMax = 10_000;
@@ -70,7 +71,7 @@ export class MirroredPartition {
 
   /** True if the copy has failed, and the metadata says so too. A new object then takes over, which copies again after a recovery. */
   get hasStoredItsFailure(): boolean {
-    return this.copy.problems.failure !== undefined && (this.#state?.failure ?? '') !== '';
+    return this.copy.problems.failure !== undefined && (this.#state?.failure ?? noFailure) !== noFailure;
   }
 
   /** True if a write that is forwarded now will probably be copied soon. */
@@ -181,7 +182,7 @@ export class MirroredPartition {
       history: this.#newHistory(),
       openTransactions: this.#openTransactions(),
       quietMs: knowsSource ? progress.quietMs(writer.end, forwardsWrites) : -1,
-      cause: shown?.cause ?? '',
+      cause: shown?.cause ?? noProblem,
       message: shown?.message ?? '',
       isAtFinalEnd: phase === 'holding' && knowsSource && this.#finalEnd.poll(attempt),
       resetOffset: reset?.offset ?? this.#state?.resetOffset ?? -1,

@@ -25,6 +25,7 @@ import type { MirrorSources } from '../source/mirror-sources.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import { searchCut } from './cut-search.ts';
 import { readCopiesAtSource, readSourceTopic, type SourceTopicFacts } from './source-topic-facts.ts';
+import { noFailure } from '../rules/outcomes.ts';
 
 export interface CutSearchesOptions
   extends Pick<CopyContext, 'ports' | 'replicas' | 'reads' | 'lookUps' | 'tiered'> {
@@ -72,13 +73,13 @@ class PlanSearches {
   resultOf(topic: HostedTopic, leader: PartitionLeader): SurveyMirrorResponseCut | undefined {
     const { partition, highWatermark, stored } = leader;
     const { mirror } = leader.topicImage;
-    const failure = mirror?.partitions[partition]?.failure ?? '';
+    const failure = mirror?.partitions[partition]?.failure ?? noFailure;
     const known = this.#results.get(leader);
     if (known === 'searching') return undefined;
     // A partition that has failed since its search needs another one.
     if (known?.failure === failure) return known;
     // An export reads only committed records, so the cut of a log that takes no writes must wait until all are.
-    const takesNoWrites = leader.isReserved && (mirror?.phase === 'cutting' || failure !== '');
+    const takesNoWrites = leader.isReserved && (mirror?.phase === 'cutting' || failure !== noFailure);
     const isSettled = !takesNoWrites || highWatermark === stored.log.logEndOffset;
     if (!leader.knowsHighWatermark || !isSettled) return undefined;
     // After the cut, only this replica can be elected. With `flush.mode=replicated`, its records may still be in the page cache.

@@ -27,6 +27,7 @@ import type { DriverContext } from './driver-context.ts';
 import { failbackNotes } from './failback-notes.ts';
 import type { MirrorDriver } from './mirror-driver.ts';
 import { featureRules } from '../../../core/controller/feature-rules.ts';
+import { wholeMirror } from '../rules/outcomes.ts';
 
 export interface MirrorRequestsOptions extends Pick<DriverContext, 'ports' | 'metadata' | 'controller'> {
   readonly driver: MirrorDriver;
@@ -102,7 +103,7 @@ export class MirrorRequests {
     const problem = this.#options.sources.settingsProblem(
       settingsAfter(known?.settings ?? new Map(), request),
     );
-    return problem === undefined ? passed : { warnings: [{ topic: '', ...problem }] };
+    return problem === undefined ? passed : { warnings: [{ topic: wholeMirror, ...problem }] };
   }
 
   /** A change that keeps the connection is not checked, so it works while the source cluster is down. */
@@ -116,7 +117,7 @@ export class MirrorRequests {
       notes: known?.notes ?? new Map(),
     });
     if ('unlistedTopics' in found) return { warnings: found.unlistedTopics.map(unlistedWarning) };
-    const blockers = [{ topic: '', ...found }];
+    const blockers = [{ topic: wholeMirror, ...found }];
     const refusal = { errorCode: errorCode.INVALID_CONFIG, errorMessage: found.message, blockers };
     return { response: alterMirrorResponse(refusal) };
   }

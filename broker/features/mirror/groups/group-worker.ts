@@ -25,6 +25,7 @@ import { OffsetStore, type OffsetStoreDependencies } from './offset-store.ts';
 import { WaitingMembers } from './waiting-members.ts';
 import type { MemberWait } from '../../../host/coordinator/member-gate.ts';
 import type { JoinVerdict } from '../../../core/group/join-verdict.ts';
+import { wholeMirror } from '../rules/outcomes.ts';
 
 export type GroupWorkerDependencies = Omit<GroupCopyDependencies, 'store'> &
   OffsetStoreDependencies & { readonly internalTopics: Pick<InternalTopics, 'ensure'> };
@@ -78,7 +79,7 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
     const mirror = this.#mirrors.get(name);
     if (mirror === undefined) return;
     const { source, rounds, waiting, finals } = mirror;
-    if (rounds.problem !== undefined) answer.problems.push({ ...rounds.problem, topic: '' });
+    if (rounds.problem !== undefined) answer.problems.push({ ...rounds.problem, topic: wholeMirror });
     // No promotion waits for final offsets.
     if (finalOffsetsAttempt < 0) {
       const reports = [...rounds.reports(), ...waiting.reports()];
@@ -91,7 +92,7 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
     finals.set(finalOffsetsAttempt, final);
     final.copyMissing();
     answer.finalOffsetsPartitions = final.completePartitions();
-    if (final.problem !== undefined) answer.problems.push({ ...final.problem, topic: '' });
+    if (final.problem !== undefined) answer.problems.push({ ...final.problem, topic: wholeMirror });
   }
 
   close(): void {

@@ -17,6 +17,7 @@ import {
   type HistoryVerdict,
 } from '../rules/groups/offset-history.ts';
 import { clientErrorIn } from './source-coordinators.ts';
+import { noFailure } from '../rules/outcomes.ts';
 
 /** The offset is limited to the local end. */
 export interface OffsetInCopy {
@@ -98,7 +99,7 @@ export class SourceHistories {
   #judge({ topic: { name, mirror }, partition, offset }: OffsetInCopy): HistoryVerdict | OpenProof {
     const route = this.#routes.get(name);
     const state = mirror?.partitions[partition];
-    if (hasOtherHistory(state?.failure ?? '')) return 'other';
+    if (hasOtherHistory(state?.failure ?? noFailure)) return 'other';
     if (route === undefined || route instanceof Error || mirror === undefined) return 'unproven';
     if (isOtherTopic(mirror, route.topicId)) return 'other';
     const leader = route.partitions[partition];

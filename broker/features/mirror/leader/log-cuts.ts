@@ -16,6 +16,7 @@ import { DiskError } from '../../../../common/port/disk.ts';
 import { sleep } from '../../../../common/port/timers.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import type { BrokerPorts } from '../../../ports.ts';
+import { noFailure } from '../rules/outcomes.ts';
 
 const retryMs = 1_000;
 
@@ -44,7 +45,8 @@ function pendingTruncationOffset(
 export function awaitsCut(replica: RuledReplica, topic: TopicImage): boolean {
   const { mirror } = topic;
   if (mirror === undefined) return false;
-  const hasFailed = isMirrored(topic) && (mirror.partitions[replica.partition]?.failure ?? '') !== '';
+  const hasFailed =
+    isMirrored(topic) && (mirror.partitions[replica.partition]?.failure ?? noFailure) !== noFailure;
   return (
     mirror.phase === 'cutting' || hasFailed || pendingTruncationOffset(replica, topic, Infinity) !== undefined
   );

@@ -17,6 +17,7 @@ import { readAcls, readReverseMirrors } from './source-reads.ts';
 import { inTurns, pagesOf, type SyncPass } from './sync-pass.ts';
 import type { CodedAcl } from '../../../../common/protocol/acl-codes.ts';
 import { adoptsAclsNote, adoptsRevoked, planAdoption } from '../rules/sync/acl-adoption.ts';
+import { wholeMirror } from '../rules/outcomes.ts';
 
 const aclsPerCommand = 1_000;
 const problemsMax = 10;
@@ -24,7 +25,7 @@ const refusals: readonly number[] = [errorCode.SECURITY_DISABLED, errorCode.CLUS
 
 const aclProblem = (message: string): SyncProblem => ({
   ...mirrorProblem('acls-not-copied', message),
-  topic: '',
+  topic: wholeMirror,
 });
 
 const toCopyNone = 'To copy no ACLs, set acls.include to an empty value.';

@@ -9,6 +9,7 @@ import type { SyncProblem } from '../rules/sync/source-topic.ts';
 import { mirrorProblem, sourceProblem } from '../source/source-problem.ts';
 import { readSettings } from './source-reads.ts';
 import { pagesOf, type SyncPass } from './sync-pass.ts';
+import { wholeMirror } from '../rules/outcomes.ts';
 
 const topicsPerRequest = 100;
 /** The settings of a topic take about 2 KB. With more topics than this, each pass reads the next part of them. */
@@ -73,7 +74,7 @@ export class SettingsSync {
       const isSingle = entries.length === 1;
       const subject = isSingle ? `the topic ${topic}` : `${entries.length} topics, such as ${topic},`;
       const problem = mirrorProblem('setting-not-copied', `A setting of ${subject} is not copied. ${reason}`);
-      return { ...problem, topic: isSingle ? topic : '' };
+      return { ...problem, topic: isSingle ? topic : wholeMirror };
     });
   }
 }

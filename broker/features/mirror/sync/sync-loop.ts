@@ -29,6 +29,7 @@ import type { SyncEnvironment, SyncPass } from './sync-pass.ts';
 import { syncTopics } from './topic-sync.ts';
 import { type MirrorReports, type TopicOfMirror, topicsOfMirror } from '../rules/control/mirror-reports.ts';
 import { EndsAfterFolds } from './source-layouts.ts';
+import { wholeMirror } from '../rules/outcomes.ts';
 
 export interface SyncLoopOptions extends SyncEnvironment {
   readonly sources: MirrorSources;
@@ -148,7 +149,7 @@ export class SyncLoop {
       return [...problems, ...this.#lateWrites.problems(promoted)];
     } catch (error) {
       if (error instanceof ProposalError) return 'interrupted';
-      const problem = { ...sourceProblem(error), topic: '' };
+      const problem = { ...sourceProblem(error), topic: wholeMirror };
       this.#disconnect();
       return [...(isActive ? [problem] : []), ...this.#lateWrites.problems(promoted)];
     }

@@ -20,6 +20,7 @@ import { inTurns, type SyncPass } from './sync-pass.ts';
 import { MirrorReports } from '../rules/control/mirror-reports.ts';
 import type { LayoutPlan } from '../rules/sync/layout-plan.ts';
 import { type EndsAfterFolds, readLayouts } from './source-layouts.ts';
+import { wholeMirror } from '../rules/outcomes.ts';
 
 export interface TopicSyncResult {
   /** The topics whose settings follow those of their source. */
@@ -40,7 +41,7 @@ interface TopicSteps {
 
 const nothingSelected: SyncProblem = {
   cause: 'topic-missing',
-  topic: '',
+  topic: wholeMirror,
   message:
     'The source cluster lists no topic that the mirror selects. Check topics.include and topics.exclude, and that the user of the mirror has Describe on the topics.',
 };

@@ -15,6 +15,7 @@ import { isMirrored, isWritable } from '../../../../core/metadata/feature-record
 import { hasOtherHistory } from '../groups/offset-history.ts';
 import { type MirrorSettings, mirrorSettingsOf } from '../mirror-settings.ts';
 import type { MirrorReports, TopicOfMirror } from './mirror-reports.ts';
+import { noFailure, noProblem, wholeMirror } from '../outcomes.ts';
 
 export interface Remark {
   /** A `MirrorFinding`, or a cause that a broker of a later release has reported. */
@@ -62,7 +63,7 @@ function byCause(topic: string, findings: readonly (readonly Finding[])[]): Rema
   const all = findings.flatMap((found, partitionIndex) => found.map((one) => ({ ...one, partitionIndex })));
   return Array.from(Map.groupBy(all, ({ cause }) => cause).values(), (same) => {
     const { cause, message, partitionIndex } = same[0]!;
-    if (connectionCauses.has(cause)) return remarkOn('', { cause, message });
+    if (connectionCauses.has(cause)) return remarkOn(wholeMirror, { cause, message });
     const others = same.length > 1 ? ` and ${same.length - 1} more` : '';
     return { cause, message: `Partition ${partitionIndex}${others}: ${message}`, topic, partitionIndex };
   });
@@ -73,7 +74,7 @@ function partitionProblems(topic: TopicOfMirror, index: number, report: Report):
   const { phase, partitions } = topic.mirror;
   const isLeaving = phase === 'promoting' || phase === 'stopping';
   const stored = partitions[index];
-  if (!isLeaving && stored !== undefined && stored.failure !== '')
+  if (!isLeaving && stored !== undefined && stored.failure !== noFailure)
     return [{ cause: stored.failure, message: stored.failureMessage }];
   if (phase === 'cutting') {
     const advice =
@@ -81,7 +82,7 @@ function partitionProblems(topic: TopicOfMirror, index: number, report: Report):
     return [finding('awaits-cut', `A failback has begun, so it refuses writes. ${advice}`)];
   }
   if (topic.partitions[index]!.leader === noLeader) return [finding('no-leader', 'It has no leader.')];
-  return report === undefined || report.cause === ''
+  return report === undefined || report.cause === noProblem
     ? []
     : [{ cause: report.cause, message: report.message }];
 }
@@ -157,7 +158,7 @@ export class MirrorRemarks {
     const general = reports.problems.map(({ topic, cause, message }) => remarkOn(topic, { cause, message }));
     const missing = missingSecretsOf(mirror);
     if (missing.length > 0)
-      general.push(remarkOn('', finding('secrets-missing', missingSecretsMessage(missing))));
+      general.push(remarkOn(wholeMirror, finding('secrets-missing', missingSecretsMessage(missing))));
     // Each broker reports the same problem of the connection.
     const distinct = firstOfEach(general, ({ topic, cause, message }) => `${topic} ${cause} ${message}`);
     this.#general = Map.groupBy(distinct, ({ topic }) => topic);
@@ -182,7 +183,7 @@ export class MirrorRemarks {
       .of(topic)
       .map((report, index) => partitionBlockers(topic, index, report, this.#settings));
     const all = [
-      ...(this.#general.get('') ?? []).filter(({ cause }) => connectionCauses.has(cause)),
+      ...(this.#general.get(wholeMirror) ?? []).filter(({ cause }) => connectionCauses.has(cause)),
       ...(this.#general.get(name) ?? []).filter(interruptsCopy),
       ...(mirror.phase === 'paused'
         ? [remarkOn(name, finding('paused', 'The topic is paused. Resume it first.'))]
@@ -202,7 +203,9 @@ export class MirrorRemarks {
   /** Returns the problems of the selected topics that the mirror has not created. `all` are the topics that it has. */
   #absentTopics(all: readonly TopicOfMirror[]): Remark[] {
     const present = new Set(all.map(({ name }) => name));
-    return [...this.#general].flatMap(([topic, found]) => (topic === '' || present.has(topic) ? [] : found));
+    return [...this.#general].flatMap(([topic, found]) =>
+      topic === wholeMirror || present.has(topic) ? [] : found,
+    );
   }
 
   /** `topics` are those of the promotion, and `all` those of the mirror. */
@@ -212,13 +215,13 @@ export class MirrorRemarks {
       .filter((group) => group.sourceMembers > 0 && group.topics.some((name) => names.has(name)))
       .map(({ groupId, sourceMembers }) => {
         const message = `The group ${groupId} has ${sourceMembers} member(s) at the source cluster. They will not get the records that are written here.`;
-        return remarkOn('', finding('group-at-source', message));
+        return remarkOn(wholeMirror, finding('group-at-source', message));
       });
     // These will stay as they are: missing ACLs, missing partitions, and settings that differ.
     const notCopied = [...this.#general.values()]
       .flat()
       .filter(({ cause, topic }) =>
-        topic === '' ? !connectionCauses.has(cause) : names.has(topic) && sideCauses.has(cause),
+        topic === wholeMirror ? !connectionCauses.has(cause) : names.has(topic) && sideCauses.has(cause),
       );
     return [...groups, ...this.#absentTopics(all), ...notCopied, ...topics.flatMap(topicWarnings)];
   }
@@ -251,7 +254,7 @@ export class MirrorRemarks {
     const groups = this.#reports.groups.flatMap(({ groupId, topics: read }) => {
       const affected = read.filter((name) => names.has(name));
       const message = `The group ${groupId} has offsets of ${affected.join(', ')} in the source cluster that are no longer copied.`;
-      return affected.length === 0 ? [] : [remarkOn('', finding('group-not-copied', message))];
+      return affected.length === 0 ? [] : [remarkOn(wholeMirror, finding('group-not-copied', message))];
     });
     return [...ended, ...groups];
   }
@@ -299,7 +302,7 @@ export const missingSecretsMessage = (names: readonly string[]): string =>
 export function summaryOf(remarks: readonly Remark[]): string {
   const shown = remarks
     .slice(0, 3)
-    .map(({ topic, message }) => (topic === '' ? message : `${topic}: ${message}`));
+    .map(({ topic, message }) => (topic === wholeMirror ? message : `${topic}: ${message}`));
   const more = remarks.length - shown.length;
   return more > 0 ? `${shown.join(' ')} There are ${more} more.` : shown.join(' ');
 }

@@ -17,6 +17,7 @@ import type { MirrorImage } from '../../../../core/metadata/feature-records/mirr
 import { isSameHistory } from '../copy/source-history.ts';
 import { MirrorRemarks, type Remark, summaryOf } from './mirror-remarks.ts';
 import type { MirrorReports, TopicOfMirror } from './mirror-reports.ts';
+import { noFailure } from '../outcomes.ts';
 
 /** A promotion holds writes for at most this time. Producers wait 30 s for a response by default. */
 export const holdingMsMax = 10_000;
@@ -82,7 +83,7 @@ function isNews(topic: TopicOfMirror, report: SurveyMirrorResponsePartition, def
   if (history !== undefined && !mayWait && !isSameHistory(history, stored)) return true;
   return hasReset(topic)
     ? report.resetOffset >= 0 && report.resetOffset !== stored.resetOffset
-    : stored.failure === '' && isMirrorFailure(report.cause);
+    : stored.failure === noFailure && isMirrorFailure(report.cause);
 }
 
 /** Returns the reports that tell something which the metadata lacks. */

@@ -20,6 +20,7 @@ import { inPhase, type MirrorMoment, stateRecord } from './mirror-decision.ts';
 import { endRecords } from './mirror-phases.ts';
 import { isMirrored, isWritable } from '../../../../core/metadata/feature-records/topic-mirror.ts';
 import { withOwnFold } from './sync/followed-layout.ts';
+import { noFailure } from '../outcomes.ts';
 
 /** Each change writes the whole state of a topic again, and one decision may do that for all topics. These limits keep that batch small. */
 const abortedTransactionsMax = 100;
@@ -119,6 +120,6 @@ function withReport(
     const abortedTransactions = aborted.slice(0, abortedTransactionsMax);
     return { ...partition, resetOffset, abortedTransactions, abortedTransactionCount: aborted.length };
   }
-  if (stored.failure !== '' || !isMirrorFailure(report.cause)) return partition;
+  if (stored.failure !== noFailure || !isMirrorFailure(report.cause)) return partition;
   return { ...partition, failure: report.cause, failureMessage: report.message.slice(0, messageLengthMax) };
 }

@@ -5,6 +5,7 @@
 import { assert } from '../../../../../common/base/assert.ts';
 import { isDeleted } from '../../../../core/metadata/deleted-topics.ts';
 import type { TopicImage } from '../../../../core/metadata/topics.ts';
+import { noFailure } from '../outcomes.ts';
 
 type CopyDuty =
   | 'copy'
@@ -23,7 +24,7 @@ export function dutyOf(topic: TopicImage, index: number): CopyDuty {
   const phase = topic.mirror?.phase;
   const partition = topic.mirror?.partitions[index];
   if (phase === 'promoting' || phase === 'stopping') return partition?.resetOffset === -1 ? 'reset' : 'none';
-  return isCopying(topic) && partition?.failure === '' ? 'copy' : 'none';
+  return isCopying(topic) && partition?.failure === noFailure ? 'copy' : 'none';
 }
 
 /** The number of partitions of the topic that are being copied, on any broker. */

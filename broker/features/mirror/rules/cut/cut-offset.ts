@@ -7,6 +7,7 @@ import { zeroUuid } from '../../../../../common/base/uuid.ts';
 import type { SurveyMirrorResponseCut } from '../../../../../common/protocol/generated/survey-mirror.ts';
 import type { TopicMirror } from '../../../../../common/protocol/mirror/topic-mirror.ts';
 import type { CommonEnd, ComparedRange } from '../copy/common-end-search.ts';
+import { noFailure } from '../outcomes.ts';
 
 /** The state of the local records by the metadata, before any are compared. All but the first occur in a recovery. */
 type LocalRecords =
@@ -35,7 +36,7 @@ export function localRecordsOf(
   const failure = mirror.partitions[index]?.failure;
   const isRecreated = mirror.sourceTopicId !== zeroUuid && mirror.sourceTopicId !== sourceTopicId;
   if (isRecreated || failure === 'missed-deletions') return 'obsolete';
-  if (failure === '') return 'current';
+  if (failure === noFailure) return 'current';
   return failure === 'invalid-records' ? 'checked' : 'doubted';
 }
 

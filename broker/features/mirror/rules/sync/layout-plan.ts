@@ -32,6 +32,7 @@ import { lastLossEpoch } from '../../../../core/metadata/partition-image.ts';
 import { leaderEpochJump } from '../../../../core/metadata/feature-records/restore-state.ts';
 import type { TopicOfMirror } from '../control/mirror-reports.ts';
 import type { SourceTopic } from './source-topic.ts';
+import { noFailure } from '../outcomes.ts';
 
 /** How far the partitions are copied. */
 export interface CopiedSoFar {
@@ -144,7 +145,7 @@ function planFold(input: LayoutInput): LayoutPlan {
     (index) => index >= count || hasEnded(topic, index) || (!isFollowed && reopened.includes(index)),
   );
   if (first === undefined) return settled(input, []);
-  const hasFailed = topic.mirror.partitions.some(({ failure }) => failure !== '');
+  const hasFailed = topic.mirror.partitions.some(({ failure }) => failure !== noFailure);
   const hasCaughtUp = local.every((index) => {
     const report = reports[index];
     if (report === undefined || index >= first) return report !== undefined;

@@ -10,6 +10,7 @@ import { schemasTopicName } from '../../../../core/metadata/feature-records/sche
 import type { TopicImage } from '../../../../core/metadata/topics.ts';
 import { mirrorSettingsOf } from '../mirror-settings.ts';
 import type { SourceTopic, SyncProblem } from './source-topic.ts';
+import { noFailure } from '../outcomes.ts';
 
 /**
  * - `create`: the topic does not exist here
@@ -75,7 +76,7 @@ function stepOfMirrored(local: TopicImage, source: SourceTopic): TopicStep | Syn
   )
     return missingPartitions(local, source);
   // Before Kafka 2.8, only the records show that a topic is another one. Its settings must not remove the copied records.
-  const hasFailed = local.mirror!.partitions.some(({ failure }) => failure !== '');
+  const hasFailed = local.mirror!.partitions.some(({ failure }) => failure !== noFailure);
   return hasFailed && source.topicId === zeroUuid ? 'ignore' : 'follow';
 }
 

@@ -46,6 +46,7 @@ import { planCuts, type TopicCuts } from './cut-plan.ts';
 import { isFenced } from './cut-selection.ts';
 import { withoutOwnFold } from '../sync/followed-layout.ts';
 import { adoptionNote, adoptsAclsNote } from '../../sync/acl-adoption.ts';
+import { noFailure } from '../../outcomes.ts';
 
 /** A replica that was away for more cuts than this, and is then elected uncleanly, may keep records of the oldest. */
 const cutsMax = 16;
@@ -126,7 +127,7 @@ function cutRecords(
     const all = withCut(stored.cuts, { offset, leaderEpoch: epoch });
     partitions[index] = {
       ...stored,
-      failure: '',
+      failure: noFailure,
       failureMessage: '',
       cuts: all,
       // A person has agreed to the start of the source's log in this epoch.

@@ -20,6 +20,7 @@ import type { TopicImage } from '../../../../../core/metadata/topics.ts';
 import { summaryOf } from '../../control/mirror-remarks.ts';
 import { accepted, type MirrorDecision, type MirrorOrder, refused } from '../mirror-decision.ts';
 import { isFenced, isRecovery, topicsToCut } from './cut-selection.ts';
+import { noFailure, noProblem } from '../../outcomes.ts';
 
 export interface TopicCuts {
   readonly topic: TopicImage;
@@ -50,7 +51,7 @@ function foreignness(topic: TopicImage, found: readonly SurveyMirrorResponseCut[
   const { name, id, mirror } = topic;
   const missing = found.find(({ cause }) => cause === 'topic-missing');
   if (missing !== undefined) return missing;
-  if (found.some(({ cause }) => cause !== '')) return undefined;
+  if (found.some(({ cause }) => cause !== noProblem)) return undefined;
   const { sourceTopicId } = found[0]!;
   const hasSameId =
     sourceTopicId !== zeroUuid && (sourceTopicId === id || sourceTopicId === mirror?.sourceTopicId);
@@ -68,7 +69,7 @@ function movedHere(
   mirrorName: string,
 ): Obstacle | undefined {
   const isMoved =
-    mirror?.mirror === mirrorName && found.every((one) => one.cause === '' && !one.isCopiedAtSource);
+    mirror?.mirror === mirrorName && found.every((one) => one.cause === noProblem && !one.isCopiedAtSource);
   return isMoved
     ? conflict(
         `${name} has left this mirror, and the source cluster has not copied it since. To keep its new records, fail back in the source cluster instead. To give them up, name the topic.`,
@@ -101,7 +102,10 @@ function cutsOf(topic: TopicImage, found: readonly SurveyMirrorResponseCut[], re
   const cuts = found
     .filter(
       ({ index }) =>
-        !recovers || isReplaced || incomplete.has(index) || topic.mirror?.partitions[index]?.failure !== '',
+        !recovers ||
+        isReplaced ||
+        incomplete.has(index) ||
+        topic.mirror?.partitions[index]?.failure !== noFailure,
     )
     .map(
       ({
@@ -159,7 +163,7 @@ export function planCuts(order: MirrorOrder, mirror: MirrorImage): CutPlan | Mir
     const { name, id, partitions } = topic;
     const found = (reported.get(id) ?? [])
       .filter(({ index, leaderEpoch }) => leaderEpoch === partitions[index]?.leaderEpoch)
-      .filter(({ index, failure }) => failure === (topic.mirror?.partitions[index]?.failure ?? ''))
+      .filter(({ index, failure }) => failure === (topic.mirror?.partitions[index]?.failure ?? noFailure))
       .sort((left, right) => left.index - right.index);
     if (found.length < partitions.length) {
       pending.push(name);
@@ -169,7 +173,7 @@ export function planCuts(order: MirrorOrder, mirror: MirrorImage): CutPlan | Mir
     const isMeant = recovers || request.topics.includes(name) || isFenced(topic);
     const moved = isMeant ? undefined : movedHere(topic, found, mirror.name);
     const foreign = recovers ? undefined : (foreignness(topic, found) ?? moved);
-    const failed = found.find(({ cause }) => cause !== '');
+    const failed = found.find(({ cause }) => cause !== noProblem);
     // A name alone is no consent, because `start --topic` also adds topics, and the person may not know of the local one.
     const takesForeign = isFenced(topic) || (isMeant && request.replacesUnrelated);
     const obstacle = takesForeign ? failed : (foreign ?? failed);

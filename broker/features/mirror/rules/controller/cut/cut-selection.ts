@@ -10,6 +10,7 @@ import { type MirrorReports, type TopicOfMirror, topicsOfMirror } from '../../co
 import { isTopicName, selectTopics } from '../../control/topic-selection.ts';
 import { mirrorSettingsOf } from '../../mirror-settings.ts';
 import { type MirrorDecision, refused } from '../mirror-decision.ts';
+import { noFailure } from '../../outcomes.ts';
 
 export const isRecovery = ({ action }: AlterMirrorRequest): boolean =>
   action === 'plan-recovery' || action === 'recover';
@@ -21,7 +22,7 @@ const isFailback = ({ action }: AlterMirrorRequest): boolean =>
 export const isFenced = ({ mirror }: TopicImage): boolean => mirror?.phase === 'cutting';
 
 const hasFailed = ({ mirror }: TopicOfMirror): boolean =>
-  mirror.partitions.some(({ failure }) => failure !== '');
+  mirror.partitions.some(({ failure }) => failure !== noFailure);
 
 const selectedIn = (
   image: MetadataImage,

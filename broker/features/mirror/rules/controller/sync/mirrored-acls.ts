@@ -11,6 +11,7 @@ import type { ControllerView } from '../../../../../core/controller/controller-v
 import { nothingToSync, type SyncDecision, syncedMirror, type SyncOrigin } from './sync-origin.ts';
 import { mirrorNoteRecord } from '../../../../../core/metadata/feature-records/mirrors.ts';
 import { adoptsAclsNote } from '../../sync/acl-adoption.ts';
+import { wholeMirror } from '../../outcomes.ts';
 
 export function decideMirroredAcls(
   view: ControllerView,
@@ -29,7 +30,7 @@ export function decideMirroredAcls(
     if (code === errorCode.NONE) return [];
     const { principal, resourceName } = creations[at]!;
     const message = `The ACL of ${principal} on ${resourceName} is refused here: ${errorMessage}`;
-    return [{ cause: 'acls-not-copied', topic: '', message }];
+    return [{ cause: 'acls-not-copied', topic: wholeMirror, message }];
   });
   return { records, response: problems };
 }

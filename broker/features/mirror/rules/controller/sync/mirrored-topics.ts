@@ -99,15 +99,12 @@ function placePartitions(
   replicationFactor: number,
 ): PartitionImage[] | ApiError {
   const topic = image.topics.visibleByName.get(source.name);
+  const firstUnusedEpoch = topic && firstUnusedEpochs(image, topic.id);
   const epochs = source.leaderEpochs.slice(first, first + partitionsPerRequestMax).map((epoch, at) => {
     const mirrored = firstMirroredEpoch(image, epoch);
     // A partition that a fold has removed continues after its last leader epoch.
     if (mirrored === undefined || topic === undefined) return mirrored;
-    return Math.max(
-      mirrored,
-      firstLeaderEpochOf(topic, first + at),
-      firstUnusedEpochs(image, topic.id)(first + at),
-    );
+    return Math.max(mirrored, firstLeaderEpochOf(topic, first + at), firstUnusedEpoch!(first + at));
   });
   if (epochs.includes(undefined)) return epochsExhausted;
   const start = first > 0 ? first : image.topics.visibleByName.size + newIds.size;
