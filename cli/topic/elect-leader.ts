@@ -16,12 +16,19 @@ import { keptAdvice, keptPeriod } from '../kept/period.ts';
 import { CommandError, oneLine } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import type { OutputForm } from '../terminal/render.ts';
+import { describeTopics } from '../../client/admin/topics.ts';
+import { type ElectionSentences, electionSummary } from './election-summary.ts';
 
 export interface ElectLeaderOptions
   extends Pick<ElectionOptions, 'partition' | 'acceptLoss' | 'leaderEpoch'> {
   readonly fromOffset?: number;
   readonly output: OutputForm;
 }
+
+interface ElectionOutcome extends Outcome, ElectionSentences {}
+
+/** With more partitions, the form `text` is a summary. */
+const detailedPartitionsMax = 10;
 
 type Tense = 'planned' | 'elected';
 
@@ -34,11 +41,15 @@ export async function electLeaderCommand(
     throw new CommandError('--from-offset needs --partition, because each partition has its own offsets');
   if (options.leaderEpoch !== undefined && options.partition === undefined)
     throw new CommandError('--leader-epoch needs --partition, because each partition has its own epochs');
+  const isBrief = await needsSummary(cluster, topic, options);
   const { outcomes, failures } = await electionResults(cluster, topic, {
     ...options,
     lossFrom: options.fromOffset,
     // The loss is known also if the command is interrupted. The standard output has only the results.
-    beforeElection: (plan) => process.stderr.write(`${planLines(topic, plan).join('\n')}\n`),
+    beforeElection: (plan) => {
+      const lines = isBrief ? [planHeadline(topic, plan)] : planLines(topic, plan);
+      process.stderr.write(`${lines.join('\n')}\n`);
+    },
   });
   if (outcomes.length + failures.length === 0)
     process.stderr.write('No election is needed: each partition has a leader.\n');
@@ -54,7 +65,20 @@ export async function electLeaderCommand(
     process.stderr.write(
       'These brokers do not move consumer groups back. After the election, reset each group to the offset at which it should continue, or it may skip new records.\n',
     );
-  await report(options.output, outcomes, failures);
+  if (!isBrief || outcomes.length === 0) return report(options.output, outcomes, failures);
+  const lines = electionSummary(outcomes);
+  if (!options.acceptLoss)
+    lines.push(
+      'Add -o wide to see the replicas, and the commands that accept no larger loss than this plan.',
+    );
+  return report(options.output, [{ name: topic, text: lines.join('\n'), value: {} }], failures);
+}
+
+async function needsSummary(cluster: Cluster, topic: string, options: ElectLeaderOptions): Promise<boolean> {
+  if (options.output !== 'text' || options.partition !== undefined) return false;
+  const [described] = await describeTopics(cluster, [topic]);
+  const leaderless = described?.topic?.partitions.filter(({ leader }) => leader < 0) ?? [];
+  return leaderless.length > detailedPartitionsMax;
 }
 
 /** Returns a result for each partition without a leader. */
@@ -62,11 +86,11 @@ export async function electionResults(
   cluster: Cluster,
   topic: string,
   options: ElectionOptions,
-): Promise<{ readonly outcomes: readonly Outcome[]; readonly failures: readonly Failed[] }> {
+): Promise<{ readonly outcomes: readonly ElectionOutcome[]; readonly failures: readonly Failed[] }> {
   const results = await electWithLoss(cluster, topic, options).catch((error: unknown) => {
     throw error instanceof ElectionRefusal ? new CommandError(error.message) : error;
   });
-  const outcomes: Outcome[] = [];
+  const outcomes: ElectionOutcome[] = [];
   const failures: Failed[] = [];
   for (const result of results) {
     if (result.kind === 'failed') failures.push({ name: topic, error: result.error });
@@ -76,19 +100,32 @@ export async function electionResults(
   return { outcomes, failures };
 }
 
-function planLines(topic: string, { partition, leader, candidates, stopped, loss }: ElectionPlan): string[] {
+const plannedResult = (leader: Candidate): string =>
+  `broker ${leader.broker} would lead, with ${plannedLossText(leader)}.`;
+
+const planHeadline = (topic: string, { partition, leader }: ElectionPlan): string =>
+  `${topic}-${partition}: ${plannedResult(leader)}`;
+
+const planLines = (topic: string, plan: ElectionPlan): string[] => [
+  planHeadline(topic, plan),
+  ...planNotes(plan),
+];
+
+const stoppedLine = (id: number): string =>
+  `  Broker ${id} does not run. It may have more records, and would lose them.`;
+
+function planNotes({ leader, candidates, stopped, loss }: ElectionPlan): string[] {
   return [
-    `${topic}-${partition}: broker ${leader.broker} would lead, with ${plannedLossText(leader)}.`,
     ...tailLines(leader),
     ...missedLossLines(leader, loss),
     ...candidates.map(candidateLine),
     ...bucketLines(leader),
-    ...stopped.map((id) => `  Broker ${id} does not run. It may have more records, and would lose them.`),
+    ...stopped.map(stoppedLine),
     ...(loss === undefined ? [] : groupLines(loss, 'planned')),
   ];
 }
 
-function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
+function plannedOutcome(topic: string, plan: ElectionPlan): ElectionOutcome {
   const { partition, leader, loss } = plan;
   const lines = planLines(topic, plan);
   if (loss !== undefined)
@@ -101,7 +138,8 @@ function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
     leaderEpoch: plan.leaderEpoch,
     sizeBytes: leader.sizeBytes,
   };
-  return { name: `${topic}-${partition}`, text: lines.join('\n'), value };
+  const facts = { partition, result: plannedResult(leader), notes: planNotes({ ...plan, candidates: [] }) };
+  return { name: `${topic}-${partition}`, text: lines.join('\n'), value, ...facts };
 }
 
 const tailLines = ({ broker, unprovenOffset }: Candidate): string[] =>
@@ -145,16 +183,18 @@ function candidateLine({ broker, leaderEpoch, endOffset, sizeBytes }: Candidate)
   return `  Broker ${broker} has leader epoch ${leaderEpoch} and end offset ${endOffset}.`;
 }
 
-function electedOutcome(topic: string, plan: ElectionPlan, loss: ElectionLoss): Outcome {
+function electedOutcome(topic: string, plan: ElectionPlan, loss: ElectionLoss): ElectionOutcome {
   const name = `${topic}-${plan.partition}`;
-  const lines = [
-    `${name}: broker ${plan.leader.broker} leads. All former records from offset ${loss.fromOffset} on are lost.`,
+  const result = `broker ${plan.leader.broker} leads. All former records from offset ${loss.fromOffset} on are lost.`;
+  const notes = [
     ...tailLines(plan.leader),
     ...missedLossLines(plan.leader, loss),
     ...bucketLines(plan.leader),
     ...groupLines(loss, 'elected'),
   ];
-  return { name, text: lines.join('\n'), value: { ...valueOf(plan, loss), elected: true } };
+  const text = [`${name}: ${result}`, ...notes].join('\n');
+  const facts = { partition: plan.partition, result, notes: [...notes, ...plan.stopped.map(stoppedLine)] };
+  return { name, text, value: { ...valueOf(plan, loss), elected: true }, ...facts };
 }
 
 function groupLines(loss: ElectionLoss, tense: Tense): string[] {

@@ -3,10 +3,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { electionResults } from '../../../cli/topic/elect-leader.ts';
+import { electionResults, electLeaderCommand } from '../../../cli/topic/elect-leader.ts';
 import type { ElectionOptions, ElectionPlan } from '../../../client/admin/unclean-election.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
+import { createTopicsOf } from '../../support/wire/requests.ts';
 
 /** Broker 1 has the records a and b, and is dead. Broker 2 runs, but has only a. */
 async function withStaleReplica(work: (cluster: ClusterOfThree) => Promise<void>): Promise<void> {
@@ -143,5 +145,40 @@ test('the plan for a replica that has missed an earlier loss says that the loss 
     assert.match(plan, /--from-offset 0$/);
     assert.match(await elect(cluster, { partition: 0, lossFrom: 3 }), /the loss may begin before offset 3/);
     assert.match(await elect(cluster, { partition: 0, lossFrom: 0 }), /leads.*\n.*also below offset 3/);
+  });
+});
+
+test('the text for many partitions is a summary, and the other forms have each partition', (context) => {
+  const cluster = new ClusterOfThree(seedOfRun(1));
+  const print = async (output: 'text' | 'wide' | 'json', acceptLoss = false): Promise<string> => {
+    let printed = '';
+    const write = process.stdout.write.bind(process.stdout);
+    // The test runner sends its own messages as bytes.
+    context.mock.method(process.stdout, 'write', (chunk: string | Uint8Array) => {
+      if (typeof chunk !== 'string') return write(chunk);
+      printed += chunk;
+      return true;
+    });
+    context.mock.method(process.stderr, 'write', () => true);
+    await electLeaderCommand(cluster.client.cluster, 'orders', { output, acceptLoss });
+    context.mock.reset();
+    return printed;
+  };
+  return cluster.world.run(async () => {
+    await cluster.startAll();
+    const replicas = Array.from({ length: 13 }, (_, partition) => [partition === 11 ? 2 : 1]);
+    await cluster.client.cluster.askAdmin(createTopicsApi, createTopicsOf(['orders'], { replicas }));
+    await cluster.world.sleep(1_000);
+    cluster.kill(1);
+    cluster.machines[0]!.replaceDisk();
+    await cluster.start([1]);
+    await cluster.world.sleep(5_000);
+    assert.match(await print('text'), /^Partitions 0-10, 12: broker 1 would lead, .*\nAdd -o wide .*\n$/m);
+    assert.equal((await print('wide')).match(/To accept this loss/g)?.length, 12);
+    assert.equal((await print('json')).match(/"elected": false/g)?.length, 12);
+    assert.match(
+      await print('text', true),
+      /^Partitions 0-10, 12: broker 1 leads\. .* offset 0 on are lost\.\n$/m,
+    );
   });
 });
