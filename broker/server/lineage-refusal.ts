@@ -15,10 +15,10 @@ const openKeys: readonly number[] = [apiKey.ApiVersions, apiKey.SaslAuthenticate
 
 export const stampCheck =
   (gate: LineageGate, servesQuorum: boolean): StampCheck =>
-  (route, { apiKey: key, correlationId }, stamp, address) => {
+  (route, { apiKey: key, correlationId, clientId }, stamp, address) => {
     if (openKeys.includes(key)) return route;
     const fetchesMetadata = servesQuorum && (key === apiKey.Fetch || key === apiKey.FetchSnapshot);
-    const refusal = gate.refusal(stamp, address, fetchesMetadata);
+    const refusal = gate.refusal(stamp, address, fetchesMetadata, clientId);
     if (refusal === undefined) return route;
     const writeResponse = (writer: Writer): void => {
       writer.int32(correlationId);

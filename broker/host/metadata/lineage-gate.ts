@@ -33,6 +33,12 @@ function parseStamp(text: string): NodeStamp {
   return { clusterId, lineage, epoch: Number(epoch), endOffset: Number(endOffset) };
 }
 
+/** Each client id of a node has its id, as in `raft-client-3`. */
+function nodeName(clientId: string | null): string {
+  const id = clientId?.match(/\d{1,10}/)?.[0];
+  return id === undefined ? 'a node' : `node ${id}`;
+}
+
 export class LineageGate implements PeerStamps {
   /** Undefined until the metadata is open. */
   stamp: string | undefined;
@@ -72,7 +78,12 @@ export class LineageGate implements PeerStamps {
   }
 
   /** Returns the answer to a refused request, or undefined if it passes. */
-  refusal(stamp: string, address: string, fetchesMetadata: boolean): string | undefined {
+  refusal(
+    stamp: string,
+    address: string,
+    fetchesMetadata: boolean,
+    clientId: string | null = null,
+  ): string | undefined {
     if (stamp.startsWith(this.#prefix)) return undefined;
     const peer = parseStamp(stamp);
     // The routes answer another cluster with Kafka's error code.
@@ -81,8 +92,7 @@ export class LineageGate implements PeerStamps {
     const mayCatchUp =
       peer.lineage === undecided ? this.#hasLeader() : continuesNode(this.#own.lineage, peer);
     if (mayCatchUp && fetchesMetadata) return undefined;
-    if (this.#conflictsWith(peer) && !this.#isOlderThan(peer))
-      this.#report(`a node from before ${lastStepName(this.#own.lineage)} is refused. ${advice}`, address);
+    if (this.#conflictsWith(peer) && !this.#isOlderThan(peer)) this.#report(nodeName(clientId), address);
     return this.stamp;
   }
 
@@ -105,9 +115,11 @@ export class LineageGate implements PeerStamps {
     return newestLineageFirst(this.#own.lineage, lineage) > 0;
   }
 
-  #report(message: string, address: string): void {
-    if (this.#reported.has(address) || this.#reported.size >= reportsMax) return;
-    this.#reported.add(address);
+  #report(node: string, address: string): void {
+    const key = `${node} ${address}`;
+    if (this.#reported.has(key) || this.#reported.size >= reportsMax) return;
+    this.#reported.add(key);
+    const message = `${node} is from before ${lastStepName(this.#own.lineage)}, and is refused. ${advice}`;
     this.#logger.warn(message, { address });
   }
 }

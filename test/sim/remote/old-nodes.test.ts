@@ -88,6 +88,7 @@ for (const ids of [
     assert.equal(cluster.brokers.has(3), false);
     assert.equal(raft.epoch, epoch, 'the old node causes no election');
     assertToldOnce(fixture, 3);
+    assert.match(cluster.warnings.join('\n'), /^[12]: node 3 is from before a restore, and is refused/m);
     assert.match(cluster.startProblems.get(3)!()!, /from before a restore/);
     cluster.kill(3);
     assert.deepEqual(await exportedFrom(fixture, 3), ['saved committed', 'old committed']);
