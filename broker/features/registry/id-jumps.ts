@@ -3,6 +3,9 @@
 // The metadata counts the losses, and that count survives them. The log stores a *mark*: the sum of all jumps that it has had. The leader
 // skips the difference before its next write. If a loss takes a jump with it, the mark is lost too, and the next jump includes both.
 //
+// A volume snapshot takes the count back too. So the mark ends with `@` and the id of the volumes, if the
+// registry is given one, and a new id counts as a loss.
+//
 // The size of a jump protects the ids of older releases, which had no reservations (`id-reservations.ts`) and no ranges.
 
 import type { MetadataImage } from '../../core/metadata/image.ts';
@@ -20,13 +23,20 @@ export function missingJump(
   image: Pick<MetadataImage, 'configs'>,
   clusterId: string,
   mark: string | undefined,
+  volumesId: string,
 ): IdSkip | undefined {
   // The generation counts the restores of this cluster.
   const wanted = generationOf(image) * idsPerRestore + (schemaLossesOf(image) ?? 0) * idsPerLoss;
   const prefix = `${clusterId}:`;
-  const done = mark?.startsWith(prefix) === true ? Number(mark.slice(prefix.length)) : 0;
-  if (wanted === done) return undefined;
+  const done = mark?.startsWith(prefix) === true ? Number.parseInt(mark.slice(prefix.length), 10) : 0;
+  const suffix = volumesId === '' ? '' : `@${encodeURIComponent(volumesId)}`;
+  if (wanted === done && (mark ?? '').endsWith(suffix)) return undefined;
   // The log can be ahead of the metadata only if the metadata itself has lost records.
   const count = wanted > done ? wanted - done : idsPerLoss;
-  return { kind: 'skipIds', count, mark: `${prefix}${wanted}`, reserved: reservedSchemaIdsOf(image) };
+  return {
+    kind: 'skipIds',
+    count,
+    mark: `${prefix}${wanted}${suffix}`,
+    reserved: reservedSchemaIdsOf(image),
+  };
 }

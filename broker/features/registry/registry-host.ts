@@ -47,6 +47,7 @@ export interface RegistryHostOptions {
   readonly ports: BrokerPorts;
   readonly brokerId: BrokerId;
   readonly clusterId: string;
+  readonly volumesId: string;
   readonly image: () => MetadataImage;
   readonly configs: ConfigCache;
   readonly cluster: Pick<ClusterLink, 'catchUp' | 'peers'>;

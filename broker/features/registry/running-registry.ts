@@ -30,8 +30,10 @@ export function runningRegistry(
   claim: TopicClaim | undefined,
 ): RunningRegistry {
   const { ports, loaded, storage, authorizer, brokerId, image } = context;
+  const { caudalRemoteUrl, caudalRemoteVolumesId } = context.loaded.config;
   const host = new RegistryHost({
     ...context,
+    volumesId: caudalRemoteUrl === '' ? caudalRemoteVolumesId : '',
     clusterId: storage.identity.clusterId,
     replicas,
     membership,

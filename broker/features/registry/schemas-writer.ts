@@ -34,6 +34,8 @@ import type { RegistryWaits } from './waits.ts';
 export interface SchemasWriterOptions {
   readonly ports: { readonly clock: Clock; readonly crc32c: Crc32c; readonly logger: Logger };
   readonly clusterId: string;
+  /** Empty with a bucket, because the controller then counts a restored snapshot as a loss. */
+  readonly volumesId: string;
   readonly image: () => MetadataImage;
   readonly controller: ControllerGate;
   /** Returns the reason why the topic must not take new records. */
@@ -143,7 +145,7 @@ export class SchemasWriter {
       if (problem !== undefined) return unavailable(problem);
       // Two steps may have to come first: a jump over lost ids (`id-jumps.ts`), and a reservation of the new id (`id-reservations.ts`).
       // After either one, the loop decides again.
-      const jump = missingJump(image(), clusterId, state.skipMark);
+      const jump = missingJump(image(), clusterId, state.skipMark, this.#options.volumesId);
       if (jump === undefined && stored !== undefined && lacksReservation(image(), stored)) {
         if (await this.#reserve(place, stored, deadline)) continue;
         return notReserved;

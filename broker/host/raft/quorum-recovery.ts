@@ -32,6 +32,7 @@ import { metadataFolderName, openMetadataFolder } from '../metadata-log/metadata
 import { replayMetadata } from '../metadata-log/metadata-replay.ts';
 import { positionOf, readRaftLog } from '../metadata-log/stored-raft-log.ts';
 import { lineageIn, lineageRecord } from '../../core/metadata/lineage.ts';
+import { schemaLossesOf, schemaLossesRecord } from '../../core/metadata/feature-records/schemas-topic.ts';
 
 /** More elections than the lost voters can have had without this node. */
 const quorumEpochJump = 1_000;
@@ -78,10 +79,13 @@ export async function makeOnlyVoter(self: ReplicaKey, options: QuorumRecoveryOpt
   const { image, epoch: lastEpoch, endOffset } = readQuorum(options);
   const step = { timeMs: clock.wall(), id: self.directoryId, epoch: lastEpoch, endOffset };
   const counted = restoreStateRecords({ recoveries: restoreStateOf(image).recoveries + 1 });
+  const schemaLosses = schemaLossesOf(image);
   const records = [
     // It comes first, so that each log with the new epoch has the new lineage.
     lineageRecord(lineageIn(image.configs), step),
     skippedProducerIdsRecord(image, recoverySkips * copyProducerIdJump),
+    // A stale replica of `_schemas` may count as complete again, and lead without an unclean election.
+    ...(schemaLosses === undefined ? [] : [schemaLossesRecord(schemaLosses + recoverySkips)]),
     ...(image.features.has(remoteVersion) ? [...counted, ...skippedEpochRecords(image, recoverySkips)] : []),
   ];
   const { log, tools } = await openMetadataFolder(options);

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { rangeOf, nextIdAfter } from '../../../broker/features/registry/rules/id-ranges.ts';
-import { readQuorum } from '../../../broker/host/raft/quorum-recovery.ts';
+import { makeOnlyVoter, readQuorum } from '../../../broker/host/raft/quorum-recovery.ts';
 import { planPartitionRepair } from '../../../broker/repair/partition-repair.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { listDeletedTopics, purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
@@ -305,3 +305,35 @@ scenario(
   },
   keeping,
 );
+
+scenario(
+  'ids jump after a recovery of the quorum, which may take a stale replica for complete',
+  async (fixture) => {
+    const { cluster } = fixture;
+    await cluster.create(schemas, [1, 2], { ...compact, 'min.insync.replicas': '1' });
+    await fixture.register(1, 'Kept');
+    await cluster.untilWhole();
+    cluster.kill(1);
+    await cluster.until(() => fixture.leader === 2);
+    await fixture.register(2, 'Lost');
+    cluster.erase(2, 3);
+    const options = { ...cluster.machine(1).ports, logDirectory: '/data' };
+    await makeOnlyVoter(readQuorum(options).voters.voters.find(({ id }) => id === 1)!, options);
+    await cluster.start([1]);
+    await cluster.start([2, 3]);
+    await fixture.sleep(15_000);
+    assert.equal(await fixture.register(1, 'Next'), 200_002);
+  },
+);
+
+scenario('without a bucket, ids jump once for each new id of the volumes', async (fixture) => {
+  const { cluster } = fixture;
+  await cluster.create(schemas, [1], { ...compact, 'min.insync.replicas': '1' });
+  const ids = [await fixture.register(1, 'First')];
+  for (const volumesId of ['a', 'a', 'b', '']) {
+    await cluster.stop(1);
+    await cluster.startWith(1, [`caudal.remote.volumes.id=${volumesId}`]);
+    ids.push(await fixture.register(1, `Next${ids.length}`));
+  }
+  assert.deepEqual(ids, [1, 10_002, 10_003, 20_004, 20_005]);
+});
