@@ -29,8 +29,9 @@ const shortPeriod = ({ cluster }: TieredFixture): void =>
     'log.segment.delete.delay.ms=2000',
   );
 
+/** Without the notes of deletions, which have two equal epochs. */
 const invalidationKeys = ({ bucket }: TieredFixture): string[] =>
-  bucket.keys().filter((key) => key.includes('/invalidations/'));
+  bucket.keys().filter((key) => key.includes('/invalidations/') && !/\/(\d+)-\1-[^/]*$/.test(key));
 
 /** Resolves when the objects are deleted. That must be soon after the end of the period that began at `sinceMs`. */
 async function assertKept(

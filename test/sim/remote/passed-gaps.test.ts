@@ -209,42 +209,109 @@ for (const [leftover, prepare] of Object.entries(leftovers))
       },
     );
 
-scenario('the objects after a kept one are deleted when the bucket accepts the note', async (fixture) => {
-  await beginWithKeptObject(fixture);
-  refuseNotes(fixture);
-  await fixture.deleteBefore(3);
-  await fixture.sleep(15_000);
-  assert.equal(fixture.keys.length, 3);
-  fixture.bucket.onRequest = () => {};
-  await fixture.sleep(65_000);
-  assert.equal(fixture.keys.length, 2);
-});
+/** An hour would take too long. */
+function withShortDelays(title: string, play: (fixture: TieredFixture) => Promise<void>): void {
+  scenario(title, async (fixture) => {
+    const { lateRequestMs } = bucketLimits;
+    Object.assign(bucketLimits, { lateRequestMs: 20_000 });
+    await play(fixture).finally(() => Object.assign(bucketLimits, { lateRequestMs }));
+  });
+}
 
-scenario('a bucket that fails each put still loses its expired objects', async (fixture) => {
+withShortDelays('a bucket that fails each put still loses its expired objects', async (fixture) => {
   await fixture.cluster.create(orders, [3], tiered);
   await fixture.writeObjects(10, 3);
   fixture.bucket.onRequest = (operation) => {
     if (operation === 'put') throw new ObjectStoreError('unavailable', 'insufficient storage');
   };
   await fixture.write(2);
-  await fixture.sleep(5_000);
+  await fixture.sleep(20_000);
   await fixture.deleteBefore(20);
   await fixture.cluster.until(() => fixture.keys.length === 0);
 });
 
-scenario('the object of a late put and its note are deleted in the end', async (fixture) => {
-  const { lateRequestMs } = bucketLimits;
-  Object.assign(bucketLimits, { lateRequestMs: 60_000 });
-  try {
-    await beginWithLatePut(fixture);
+withShortDelays('a full bucket widens a noted gap after a kept object, but opens none', async (fixture) => {
+  await beginWithKeptHead(fixture);
+  refuseNotes(fixture);
+  await fixture.sleep(20_000);
+  await fixture.deleteBefore(4);
+  await fixture.sleep(20_000);
+  assert.equal(fixture.keys.length, 3);
+  fixture.bucket.onRequest = () => {};
+  await fixture.sleep(65_000);
+  assert.equal(fixture.keys.length, 2);
+  refuseNotes(fixture);
+  await fixture.deleteBefore(6);
+  await fixture.sleep(20_000);
+  assert.equal(fixture.keys.length, 1);
+});
+
+withShortDelays('the object of a late put is deleted, and one note stays', async (fixture) => {
+  await beginWithLatePut(fixture);
+  await fixture.deleteBefore(4);
+  await fixture.sleep(15_000);
+  await fixture.deleteBefore(6);
+  await fixture.sleep(15_000);
+  assert.deepEqual([fixture.keys, notesIn(fixture).length], [[], 1]);
+});
+
+withShortDelays('the note of a deletion that a restore has undone expires', async (fixture) => {
+  await fixture.admin.set('broker', 'caudal.kept.records.ms', 1_000);
+  await beginWithStuckObject(fixture, 2);
+  await takePoint(fixture);
+  await fixture.deleteBefore(2);
+  await fixture.cluster.until(() => notesIn(fixture).length === 1);
+  const note = notesIn(fixture)[0]!;
+  loseAll(fixture);
+  await restore(fixture);
+  await fixture.sleep(20_000);
+  await takePoint(fixture);
+  await fixture.sleep(2_000);
+  assert.ok(!notesIn(fixture).includes(note));
+});
+
+/** The point and the stopped broker 2 have the start 0, and three objects. */
+async function beginWithOldStart(fixture: TieredFixture): Promise<void> {
+  await fixture.cluster.create(orders, [3, 2], { ...tiered, 'min.insync.replicas': '1' });
+  await fixture.writeObjects(3, 2, 3);
+  await takePoint(fixture);
+  await fixture.cluster.stop(2);
+}
+
+for (const [name, rebuild] of Object.entries(rebuildsFromOldStart)) {
+  withShortDelays(`${name} has no gap after a late put that its leader did not expect`, async (fixture) => {
+    const { cluster, bucket, admin } = fixture;
+    await admin.set('broker', 'caudal.kept.records.ms', 1_000);
+    await beginWithOldStart(fixture);
+    const first = fixture.keys[0]!;
+    const bytes = bucket.objects.get(first)!;
+    await fixture.deleteBefore(4);
+    await fixture.sleep(40_000);
+    // The review after this point deletes the notes whose period has ended.
+    if (name !== 'a restore') await takePoint(fixture);
+    await fixture.sleep(2_000);
+    bucket.objects.set(first, bytes);
+    const id = await rebuild(fixture);
+    await fixture.sleep(10_000);
+    assert.equal(cluster.log(id).logStartOffset, 4);
+    await fixture.assertWhole(id, 4);
+  });
+
+  withShortDelays(`a deletion that arrives after ${name} moves the start`, async (fixture) => {
+    const { cluster, bucket } = fixture;
+    await beginWithOldStart(fixture);
+    const { keys } = fixture;
+    bucket.onRequest = (operation, key) => {
+      if (operation === 'delete' && keys.includes(key))
+        throw new ObjectStoreError('unavailable', 'timed out');
+    };
     await fixture.deleteBefore(4);
     await fixture.sleep(15_000);
-    assert.deepEqual([fixture.keys.length, notesIn(fixture).length], [2, 1]);
-    await fixture.sleep(120_000);
-    await fixture.deleteBefore(6);
-    await fixture.sleep(15_000);
-    assert.deepEqual([fixture.keys, notesIn(fixture)], [[], []]);
-  } finally {
-    Object.assign(bucketLimits, { lateRequestMs });
-  }
-});
+    const id = await rebuild(fixture);
+    await fixture.assertWhole(id);
+    bucket.objects.delete(keys[1]!);
+    await fixture.sleep(30_000);
+    assert.equal(cluster.log(id).logStartOffset, 4);
+    await fixture.assertWhole(id, 4);
+  });
+}

@@ -30,6 +30,7 @@ import { emptyPointOf } from '../rules/points/point-content.ts';
 import { topicNamesIn } from '../rules/restore/lost-records.ts';
 import { isAboutCluster } from '../rules/restored-metadata.ts';
 import { joinedFileRanges } from '../../bucket/rules/points/file-ranges.ts';
+import { isDeletionNote } from '../../bucket/rules/history/deletion-notes.ts';
 import { notesFor } from '../../bucket/rules/history/loss-notes.ts';
 import { savedLog } from '../../bucket/rules/points/saved-log-format.ts';
 
@@ -66,7 +67,7 @@ async function invalidateOthers(
   const others = intact.filter(({ listed }) => listed.generation > generationOf(image));
   const names = topicNamesIn(others.map(({ point }) => point));
   for (const { id, name } of storedTopics(image.topics)) names.set(id, name);
-  const listed = await invalidations.list();
+  const listed = (await invalidations.list()).filter((note) => !isDeletionNote(note));
   const known = Map.groupBy(listed, partitionKey);
   // A tiered partition counts even without an object, because the other cluster may still upload its first one.
   const saved = others.flatMap(({ point }) =>

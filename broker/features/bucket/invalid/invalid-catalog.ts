@@ -5,6 +5,7 @@
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
+import { isDeletionNote } from '../rules/history/deletion-notes.ts';
 import type { ListedInvalidation } from '../rules/invalidation.ts';
 import type { PointStore } from '../points/point-store.ts';
 import { findInvalidObjects, type InvalidSearch, readPoints } from './invalid-objects.ts';
@@ -38,15 +39,16 @@ export async function invalidCatalog(
   selects: (topicId: TopicId, name: string) => boolean,
 ): Promise<InvalidCatalog> {
   const { clusterId, invalidationStore, pointStore } = sources;
+  const marking = listed.filter((note) => !isDeletionNote(note));
   const names = new Map<TopicId, string>();
   await processInParallel(
-    Map.groupBy(listed, (invalidation) => invalidation.topicId),
+    Map.groupBy(marking, (invalidation) => invalidation.topicId),
     () => downloadsInFlight,
     async ([topicId, own]) => {
       names.set(topicId, await invalidationStore.topicName(topicId, own));
     },
   );
-  const invalidations = listed.filter(({ topicId }) => selects(topicId, names.get(topicId)!));
+  const invalidations = marking.filter(({ topicId }) => selects(topicId, names.get(topicId)!));
   if (invalidations.length === 0) return { objects: [], points: [] };
   const points = await readPoints(pointStore, await pointStore.list());
   let found = await findInvalidObjects({ ...sources, invalidations, points });

@@ -9,6 +9,7 @@ import { assert } from '../../../../common/base/assert.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
+import { isDeletionNote } from '../rules/history/deletion-notes.ts';
 import { keptUntil, type ListedInvalidation } from '../rules/invalidation.ts';
 import type { ListedPoint } from '../rules/point-key.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
@@ -20,7 +21,12 @@ import { logInvalid } from './invalid-log.ts';
 import type { InvalidationStore } from './invalidation-store.ts';
 import { findInvalidObjects } from './invalid-objects.ts';
 import { type InvalidObject, type PointWithContent, withoutDestroyed } from '../rules/invalid-parts.ts';
-import { planReview, keysWithoutObjects, missedInvalidations } from '../rules/review-plan.ts';
+import {
+  planReview,
+  keysWithoutObjects,
+  missedInvalidations,
+  outdatedDeletions,
+} from '../rules/review-plan.ts';
 
 export interface InvalidReviewOptions extends InheritedPointFilesOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger' | 'timers'>;
@@ -92,7 +98,8 @@ export class InvalidReview {
    */
   async run(points: readonly PointWithContent[], destroyed: ReadonlySet<string>): Promise<ListedPoint[]> {
     const { calls, ports } = this.#options;
-    const listed = await this.#options.invalidations.list();
+    const notes = await this.#options.invalidations.list();
+    const listed = notes.filter((note) => !isDeletionNote(note));
     for (const note of await this.#inherited.missingNotes(points, listed))
       listed.push(await this.#options.invalidations.write(note, this.#keepMs));
     const search = missedInvalidations(points, listed, this.#options.metadata.image());
@@ -106,13 +113,14 @@ export class InvalidReview {
     await this.#log(invalid.filter(deservesAlert), invalidations);
     const now = ports.clock.wall();
     const { expired, unneeded, keptPoints } = planReview(invalid, invalidations, now);
+    const outdated = outdatedDeletions(notes.filter(isDeletionNote), points, this.#options.metadata.image());
     await processInParallel(
       expired,
       () => changesInFlight,
       (one) => calls.retry(attempts, () => this.#deleteIfLeftOut(one)),
     );
     await processInParallel(
-      unneeded,
+      [...unneeded, ...outdated],
       () => changesInFlight,
       (invalidation) => this.#options.invalidations.delete(invalidation),
     );

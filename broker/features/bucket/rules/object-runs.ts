@@ -3,6 +3,7 @@
 // See `docs/internals/histories.md#gaps`.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { isDeletionNote } from './history/deletion-notes.ts';
 import { covers, type EpochRange, type Invalidation } from './invalidation.ts';
 import { type ValidOffsets, validOffsets } from './valid-offsets.ts';
 
@@ -44,13 +45,6 @@ export function gapEdges<Range extends EpochRange>(
     .sort((left, right) => right.offset - left.offset);
 }
 
-/** Says that a leader deletes the objects below `start`. Its range of epochs is empty, so it marks no record in any release. */
-export const deletionNote = (leaderEpoch: number, start: number): Invalidation => ({
-  firstEpoch: leaderEpoch,
-  endEpoch: leaderEpoch,
-  offset: start,
-});
-
 /**
  * True if the start of the log had passed all records before the gap. Such a gap is no damage: a leader uploads nothing below its start,
  * and older objects may wait for their deletion, or be kept. A log that began before the gap would stop each reader there.
@@ -64,7 +58,7 @@ export const wasPassed = (
 ): boolean =>
   offset <= knownStart ||
   invalidations.some((note) =>
-    note.firstEpoch === note.endEpoch
+    isDeletionNote(note)
       ? object.leaderEpoch <= note.endEpoch && offset < note.offset
       : note.removed !== undefined && covers(note, object),
   );

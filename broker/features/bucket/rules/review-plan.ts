@@ -52,6 +52,27 @@ export function planReview(
   return { expired, unneeded, keptPoints };
 }
 
+/**
+ * Returns the deletion notes to delete. A note stays as long as its partition, because an object below it may arrive at
+ * any time. Only a note above the start of the log expires: a loss has undone its deletion, and it must not excuse damage.
+ */
+export function outdatedDeletions(
+  notes: readonly ListedInvalidation[],
+  points: readonly PointWithContent[],
+  { topics }: MetadataImage,
+): ListedInvalidation[] {
+  if (notes.length === 0) return [];
+  const lastSaved = new Map(
+    points.flatMap(({ point }) => point.partitions).map((saved) => [partitionKey(saved), saved]),
+  );
+  return notes.filter((note) => {
+    const saved = lastSaved.get(partitionKey(note));
+    if (saved === undefined) return storedTopic(topics, note.topicId)?.partitions[note.index] === undefined;
+    const endMs = Math.max(note.untilMs, note.sinceMs + bucketLimits.lateRequestMs);
+    return saved.startOffset < note.offset && endMs <= saved.timeMs;
+  });
+}
+
 /** Returns the keys of the invalidations whose partitions need no further listing. The search for `invalid` has begun at `beganMs`. */
 export function keysWithoutObjects(
   invalid: readonly InvalidObject[],

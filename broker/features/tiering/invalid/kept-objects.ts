@@ -8,6 +8,7 @@ import type { PossibleLoss } from '../../../../common/protocol/history/possible-
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { isMirrored } from '../../../core/metadata/feature-records/topic-mirror.ts';
+import { isDeletionNote } from '../../bucket/rules/history/deletion-notes.ts';
 import { inheritanceOf } from '../../bucket/rules/inheritance.ts';
 import { keptUntil, type ListedInvalidation } from '../../bucket/rules/invalidation.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
@@ -20,7 +21,7 @@ import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
 import { logInvalid } from '../../bucket/invalid/invalid-log.ts';
 import { historyOfLog } from './log-continuation.ts';
-import { type KeepingTime, type Garbage, KeepingJudge } from '../rules/keeping-judge.ts';
+import { type DeletionFacts, type KeepingTime, type Garbage, KeepingJudge } from '../rules/keeping-judge.ts';
 
 export interface KeptObjectsContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
@@ -49,8 +50,8 @@ export class KeptObjects {
     return this.#judge.keptSinceMs(offset);
   }
 
-  get gapFrom(): number {
-    return this.#judge.gapFrom;
+  get deletionFacts(): DeletionFacts {
+    return this.#judge.deletionFacts;
   }
 
   get hasLosses(): boolean {
@@ -95,7 +96,9 @@ export class KeptObjects {
   async #listInvalidations(): Promise<ListedInvalidation[]> {
     const { stored, leaderEpoch, partition } = this.#leader;
     const listed = await this.#context.invalidations.list(stored.log.topicId, partition);
-    this.#hasLaterHistory = listed.some(({ endEpoch, removed }) => !removed && endEpoch > leaderEpoch);
+    this.#hasLaterHistory = listed.some(
+      (note) => !note.removed && !isDeletionNote(note) && note.endEpoch > leaderEpoch,
+    );
     return listed;
   }
 

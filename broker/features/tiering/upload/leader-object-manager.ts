@@ -321,7 +321,6 @@ export class LeaderObjectManager {
       bytes,
       previous: this.#objects.newest,
       isWanted,
-      onUnansweredPut: (endOffset: number): void => this.#objects.onUnansweredPut(endOffset),
     };
     const object = await uploads.upload(order);
     if (calls.failedPuts > errorsBefore) this.#objects.onFailedRequest();

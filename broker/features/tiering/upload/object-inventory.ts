@@ -25,6 +25,7 @@ import type { ObjectSurvey } from '../rules/object-sorter.ts';
 import { listingLimits } from '../../bucket/rules/listing-limits.ts';
 import type { ManagedPartition, ObjectManagerContext } from './managed-partition.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
+import { announces, deletionNote } from '../../bucket/rules/history/deletion-notes.ts';
 import { wasPassed } from '../../bucket/rules/object-runs.ts';
 import { GarbageDeletion, type ListedGarbage } from './garbage-deletion.ts';
 
@@ -49,9 +50,9 @@ export class ObjectInventory {
   readonly #deletionDelay = new DeletionDelay();
   #known: KnownObjects = { kind: 'unlisted' };
   /** The objects that the last listing has chosen for deletion. */
-  #garbage: ListedGarbage = { objects: [], confirmedStart: 0, hasKept: false, gapFrom: Infinity };
+  #garbage: ListedGarbage | undefined;
   readonly #deletion: GarbageDeletion;
-  /** After an unclean election: the end of the last gap that a deletion has left, or 0. */
+  /** After a restore or an unclean election: the end of the last gap that a deletion has left, or 0. */
   deletedBelow = 0;
   /** The invalid objects that the last listing has found, and that must stay. */
   #kept: KeptObjects | undefined;
@@ -128,7 +129,7 @@ export class ObjectInventory {
   }
 
   get hasGarbage(): boolean {
-    return this.#garbage.objects.length > 0;
+    return this.#garbage !== undefined;
   }
 
   get hasWrongInvalidations(): boolean {
@@ -178,10 +179,6 @@ export class ObjectInventory {
     this.#schedule.onFailedRequest(this.#now);
   }
 
-  onUnansweredPut(endOffset: number): void {
-    this.#deletion.onUnansweredPut(endOffset);
-  }
-
   dueListing(): ListingKind | undefined {
     const { ports, config, mayWrite } = this.#context;
     const known = this.#known;
@@ -219,7 +216,6 @@ export class ObjectInventory {
     const surveyor = this.#surveyor(this.#deletableBelow);
     const { kept, confirmedStart } = surveyor.order;
     const wasGuest = !this.#context.mayWrite();
-    const beganAt = this.#now;
     const survey = await surveyor.allAfter(0, afterPage);
     // Objects of a copy of this cluster may have the leader epochs of this log. No replica may drop a segment for them.
     // Invalidations that look wrong may be those of a new owner, which writes its point before them.
@@ -229,7 +225,7 @@ export class ObjectInventory {
     if (!(await this.#isVerified(survey))) return this.listAll(afterPage);
     const isFirst = this.#known.kind === 'unlisted';
     if (isFirst) await this.#requireOwn(survey);
-    if (leader.isUnclean) this.deletedBelow = await this.#missedDeletion(survey);
+    this.deletedBelow = await this.#missedDeletion(survey);
     if (this.hasEnded) return;
     const { summary, firstEnd, hasInvalid } = survey;
     if (survey.newest?.key !== this.newest?.key) this.newest = survey.newest;
@@ -250,7 +246,6 @@ export class ObjectInventory {
     const mayBeLate =
       isFirst && (isTiered(topic.name, topic.config) || firstEnd < Infinity || kept.count > 0);
     this.#schedule.onListed(this.#now, result, mayBeLate);
-    this.#onListedFromStart(beganAt);
     if (isFirst || !this.#schedule.hasPlannedListing) this.#checkedEnd = this.uploadedEnd ?? 0;
     if (this.gaps.length > gapsBefore)
       this.#context.ports.logger.error('records are missing in the bucket; check caudal.remote.url', {
@@ -260,19 +255,21 @@ export class ObjectInventory {
     await damages.recheck(survey.suspects, (object) => this.#context.uploads.isIntact(object));
   }
 
+  /** A loss may have returned to an older start. The deletions of a former leader can also arrive after it. */
   async #missedDeletion({ summary }: ObjectSurvey): Promise<number> {
-    const { log } = this.place.leader.stored;
-    const gaps = summary
-      .gaps(log.logStartOffset, log.localStartOffset)
-      .filter(({ from }) => from > log.logStartOffset);
-    const notes = gaps.length === 0 ? [] : await this.#context.invalidations.list(log.topicId, log.partition);
-    const isDeleted = ({ from: offset }: ValidOffsets): boolean => {
-      const leaderEpoch = log.epochs.epochFor((offset - 1) as Offset) ?? 0;
-      return wasPassed(
-        { object: { leaderEpoch, baseOffset: offset - 1, endOffset: offset }, offset },
-        0,
-        notes,
-      );
+    const { leader, topic } = this.place;
+    const { log } = leader.stored;
+    const lossEpoch = topic.image.partitions[leader.partition]?.losses?.at(-1)?.leaderEpoch ?? -1;
+    const gaps = summary.gaps(log.logStartOffset, log.localStartOffset);
+    if (gaps.length === 0 || (lossEpoch < 0 && !leader.isUnclean)) return 0;
+    const notes = await this.#context.invalidations.list(log.topicId, log.partition);
+    const epochBefore = (offset: number): number => log.epochs.epochFor((offset - 1) as Offset) ?? 0;
+    const isDeleted = ({ from, end }: ValidOffsets): boolean => {
+      const deletion = deletionNote(epochBefore(end), end);
+      if (notes.some((note) => note.endEpoch < lossEpoch && announces(note, deletion))) return true;
+      if (!leader.isUnclean || from <= log.logStartOffset) return false;
+      const object = { leaderEpoch: epochBefore(from), baseOffset: from - 1, endOffset: from };
+      return wasPassed({ object, offset: from }, 0, notes);
     };
     return gaps.findLast(isDeleted)?.end ?? 0;
   }
@@ -302,7 +299,6 @@ export class ObjectInventory {
     const result = this.#takeGarbage(survey, surveyor.order, cleared);
     // The first objects may all be kept. The later ones still wait for retention.
     this.#schedule.onEndsListed(beganAt, { ...result, firstEnd: Math.min(result.firstEnd, end) });
-    if (cleared === undefined) this.#onListedFromStart(beganAt);
     if (!this.#schedule.hasPlannedListing) this.#checkedEnd = this.uploadedEnd!;
   }
 
@@ -330,12 +326,6 @@ export class ObjectInventory {
     });
   }
 
-  /** A listing must follow the last late put, because the note that explains its object expires. */
-  #onListedFromStart(beganAt: number): void {
-    this.#deletion.forgetPutsBefore(beganAt);
-    if (this.#deletion.expectsLatePut) this.onFailedRequest();
-  }
-
   /** `cleared` has the objects before those of this survey. */
   #takeGarbage(
     { garbage, firstEnd }: ObjectSurvey,
@@ -345,13 +335,9 @@ export class ObjectInventory {
     const { topic } = this.place;
     const objects = kept.sift(garbage, this.summary!, this.#context.metadata.image(), topic);
     const clearedSinceMs = cleared?.keptSinceMs ?? Infinity;
-    const gapFrom = Math.min(cleared?.gapFrom ?? Infinity, kept.gapFrom);
-    this.#garbage = {
-      objects,
-      confirmedStart,
-      gapFrom,
-      hasKept: kept.count > 0 || clearedSinceMs < Infinity,
-    };
+    const facts = kept.deletionFacts;
+    const gapFrom = Math.min(cleared?.gapFrom ?? Infinity, facts.gapFrom);
+    this.#garbage = objects.length > 0 ? { ...facts, objects, confirmedStart, gapFrom } : undefined;
     if (kept.count > (this.#kept?.count ?? 0)) kept.log(topic.name);
     this.#kept = kept;
     this.#objectCount = this.summary!.objects;
@@ -405,8 +391,11 @@ export class ObjectInventory {
         assertDeletable(this.place.leader, object);
         await calls.delete(object.key, reason);
       });
+    const garbage = this.#garbage!;
+    this.#garbage = undefined;
+    if (!mayWrite()) return this.#onSkippedDeletion();
     try {
-      await this.#deletion.run(this.#garbage, remove);
+      await this.#deletion.run(garbage, remove);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
       this.#cleared = undefined;
@@ -417,7 +406,8 @@ export class ObjectInventory {
 
   /** Frees the memory of garbage that cannot be deleted now. A later listing finds it again. */
   skipGarbage(): void {
-    if (this.#garbage.objects.splice(0).length > 0) this.#onSkippedDeletion();
+    if (this.hasGarbage) this.#onSkippedDeletion();
+    this.#garbage = undefined;
   }
 
   #onSkippedDeletion(): void {

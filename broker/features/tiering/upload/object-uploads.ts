@@ -52,8 +52,6 @@ export interface UploadOrder {
   readonly previous: UploadedObject | undefined;
   /** Returning false cancels the upload. */
   readonly isWanted: () => boolean;
-  /** A put has failed, but may still create the object. */
-  readonly onUnansweredPut: (endOffset: number) => void;
 }
 
 const readBackBytes = 8 << 20;
@@ -182,13 +180,7 @@ export class ObjectUploads {
       if (uploadTime < 0 || check.checksChecksums !== true)
         uploadTime = Math.max(uploadTime + 1, Math.floor(ports.clock.wall()));
       const object = { ...facts, uploadTime, key: objectKey(prefix, { ...facts, uploadTime }) };
-      try {
-        await calls.put(object.key, [...draft.parts, trailer], object.crc);
-      } catch (error) {
-        if (error instanceof ObjectStoreError && error.code === 'unavailable')
-          order.onUnansweredPut(endOffset);
-        throw error;
-      }
+      await calls.put(object.key, [...draft.parts, trailer], object.crc);
       if (check.checksChecksums === true || (await this.isIntact(object))) return { ...object, open };
       throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
     });

@@ -8,7 +8,7 @@
 // See `docs/internals/histories.md#rebuild-a-log`.
 
 import type { EpochStart } from '../../../../../common/base/leader-epochs.ts';
-import { leaderEpochJump } from '../../../../core/metadata/feature-records/restore-state.ts';
+import { generationOfEpoch } from '../../../bucket/rules/history/deletion-notes.ts';
 import { affects, type Invalidation, lastRecordEpoch } from '../../../bucket/rules/invalidation.ts';
 import type { RemoteObject } from '../../../bucket/rules/object-key.ts';
 import { gapEdges, runsOf, wasPassed } from '../../../bucket/rules/object-runs.ts';
@@ -70,9 +70,6 @@ export function unusedOffsets(saved: SavedLog, listing: PartitionListing): Valid
   const end = newer.reduce((highest, { endOffset }) => Math.max(highest, endOffset), 0);
   return { from: Math.max(from, saved.endOffset), end };
 }
-
-/** Leader epochs jump with each restore, so an epoch tells how many restores came before it. */
-const generationOfEpoch = (epoch: number): number => Math.floor(epoch / leaderEpochJump);
 
 /** False if `object` belongs to a later owner of the bucket, and `rebuilt` does not prove that it continues the point. */
 export function mayExtend(inPoint: SavedLog, object: RemoteObject, rebuilt: RebuiltLog): boolean {

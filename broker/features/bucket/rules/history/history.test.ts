@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EpochStart } from '../../../../../common/base/leader-epochs.ts';
 import type { EpochRange, LogHistory } from '../invalidation.ts';
-import { deletionNote, wasPassed } from '../object-runs.ts';
+import { wasPassed } from '../object-runs.ts';
+import { announces, deletionNote, notesOfDeletion } from './deletion-notes.ts';
 import { notesFor } from './loss-notes.ts';
 import { importCandidate, rebuiltLog } from './rebuilt-log.ts';
 
@@ -72,4 +73,16 @@ test('the note of a deletion explains no gap at its start, and none in a later e
     notes.map((note) => wasPassed({ object: old, offset: 100 }, 0, [note])),
     [true, false, false],
   );
+});
+
+test('a deletion has one note for each generation of its objects, and replaces only the notes that it includes', () => {
+  const objects = [
+    { leaderEpoch: 2, baseOffset: 10, endOffset: 20 },
+    { leaderEpoch: 100_003, baseOffset: 20, endOffset: 30 },
+  ];
+  const known = [deletionNote(1, 10), deletionNote(1, 31), { firstEpoch: 0, endEpoch: 1, offset: 5 }];
+  const missing = [deletionNote(2, 20), deletionNote(100_003, 30)];
+  assert.deepEqual(notesOfDeletion(objects, known), { missing, disproved: [known[0]] });
+  assert.deepEqual(notesOfDeletion(objects, missing), { missing: [], disproved: [] });
+  assert.equal(announces(missing[1]!, missing[0]!), false);
 });
