@@ -5,7 +5,7 @@ import {
   savedPartition,
   savedPartitionFile,
 } from '../../../../../common/protocol/generated/record/saved-partition.ts';
-import { reusableFiles } from './reusable-files.ts';
+import { earlierEndIn, reusableFiles } from './reusable-files.ts';
 
 const large = savedPartitionFile({ baseOffset: 10, endOffset: 100, leaderEpoch: 3, bytes: 8 << 20 });
 const small = savedPartitionFile({ baseOffset: 100, endOffset: 200, leaderEpoch: 3, bytes: 1_000 });
@@ -47,4 +47,13 @@ test('the files of a slow log have at least 4 MiB on average, and merging at mos
     assert.ok(total / files.length >= 4 << 20, `${files.length} files for ${total} bytes`);
     assert.ok(uploaded <= 2.1 * total, `${uploaded / total} uploads of each byte`);
   }
+});
+
+test('a new file is not empty if compaction has removed all records of the file that it replaces', () => {
+  const batch = new DataView(new ArrayBuffer(61));
+  batch.setBigInt64(0, 150n);
+  batch.setInt32(8, batch.byteLength - 12);
+  const endAfter = (bytes: number): number | undefined =>
+    earlierEndIn(new Uint8Array(batch.buffer), { bytes, endOffset: 50 }, [large], 0);
+  assert.deepEqual([endAfter(0), endAfter(61)], [undefined, 0]);
 });

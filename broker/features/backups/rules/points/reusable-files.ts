@@ -79,7 +79,8 @@ export const filesBeforeCompaction = (
 
 /**
  * Returns the position in `batches` at which a new file ends because one of `earlier` ended there, or undefined. The new
- * file has the size and the end offset of `written` before these batches. It does not end below `bytesMin`.
+ * file has the size and the end offset of `written` before these batches. It does not end below `bytesMin`,
+ * and is never empty.
  */
 export function earlierEndIn(
   batches: Uint8Array,
@@ -91,7 +92,7 @@ export function earlierEndIn(
   for (let at = 0; at < batches.length; at += batchBytes(batches, at)) {
     const earlierEnd = earlier[firstEndingAfter(earlier, endOffset - 1)]?.endOffset;
     if (earlierEnd === undefined) return undefined;
-    if (written.bytes + at >= bytesMin && earlierEnd <= batchBaseOffset(batches, at)) return at;
+    if (written.bytes + at >= Math.max(1, bytesMin) && earlierEnd <= batchBaseOffset(batches, at)) return at;
     endOffset = batchLastOffset(batches, at) + 1;
   }
   return undefined;
