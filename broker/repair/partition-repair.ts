@@ -88,6 +88,9 @@ async function stageLog(
 const findingOf = ({ folder, first, end, damage }: IntactLog): string =>
   `Intact in ${folder}: ${range(first, end)}${damage === undefined ? '' : ` (then ${damage})`}`;
 
+const copiesInBucket =
+  'If a bucket has them, tiered records return to the log, and `caudal kept list` shows those of restore points.';
+
 function lossOf(before: RecoveryPoint, start: number, end: number): string {
   const ranges = [range(before.logStartOffset, start), range(end, before.offset)];
   return ranges.filter((text) => text !== 'none').join(', and ') || 'none';
@@ -129,7 +132,8 @@ export async function planPartitionRepair(
     lines: [
       ...findings,
       `Records of ${name} after the repair: ${range(after.logStartOffset, log.end)}`,
-      `Lost, unless the bucket has them as tiered records: ${lost}`,
+      `Lost from this replica: ${lost}`,
+      ...(lost === 'none' ? [] : [copiesInBucket]),
       ...(own.end > log.end ? [`Without --from, the log would reach up to offset ${own.end - 1}.`] : []),
       'Groups that have read further go back to the new end. The old files stay as stray folders.',
       ...(partition.replicas.length > 1

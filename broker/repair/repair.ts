@@ -4,20 +4,14 @@
 import type { ShortenedLogs } from '../core/controller/brokers/shortened-logs.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { readShortened, writeShortened } from '../host/membership/shortened-note.ts';
-import { replaceFile } from '../log/files/atomic-file.ts';
 import type { FolderContext } from '../log/files/folder-changes.ts';
-import { LogDirError } from '../log/files/log-dir.ts';
+import { LogDirError, setUnderRepair } from '../log/files/log-dir.ts';
 import {
   type CheckpointContext,
   type RecoveryPoint,
   replaceRecoveryCheckpoint,
 } from '../log/files/recovery-checkpoint.ts';
-import {
-  finishRepair,
-  folderStateOf,
-  formerStateName,
-  stagedRepairName,
-} from '../log/recovery/staged-repair.ts';
+import { finishRepair, stagedRepairName } from '../log/recovery/staged-repair.ts';
 
 /** The locked data folder of a stopped broker. */
 export interface RepairContext extends CheckpointContext, FolderContext {
@@ -52,8 +46,11 @@ export async function commitRepair(context: RepairContext, state: RepairedState)
   await state.stage?.(staging);
   if (state.points !== undefined)
     await replaceRecoveryCheckpoint({ ...context, directory: staging }, state.points);
-  await writeShortened(disk, staging, [...(readShortened(disk, directory) ?? []), ...state.shortened]);
-  await replaceFile(disk, `${staging}/${formerStateName}`, folderStateOf(context));
+  const earlier = readShortened(disk, directory) ?? [];
+  await writeShortened(disk, staging, [...earlier, ...state.shortened]);
+  // A start admits older releases again when it removes this file, also if the repair was never committed.
+  await writeShortened(disk, directory, earlier);
+  await setUnderRepair(disk, directory, true);
   disk.rename(staging, `${directory}/${stagedRepairName}`);
   await finishRepair(context);
 }

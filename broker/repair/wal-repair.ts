@@ -103,7 +103,8 @@ export async function planWalRepair(context: RepairContext): Promise<RepairPlan>
       .toArray();
     const losses = [
       'Each log keeps the records in its segments. After a power cut, they may lack those since the last checkpoint.',
-      'Replicas copy these from other brokers. Without another replica they are lost, and groups go back to the new end.',
+      'Replicas copy these from other brokers. Without another replica they leave the log, and groups go back to the new end.',
+      'They are lost then, unless a bucket has them: see `caudal kept list` after the start.',
     ];
     return {
       lines: [

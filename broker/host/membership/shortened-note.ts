@@ -4,6 +4,7 @@
 import { type Disk, DiskError } from '../../../common/port/disk.ts';
 import type { ShortenedLogs } from '../../core/controller/brokers/shortened-logs.ts';
 import { readTextIfAny, replaceFile } from '../../log/files/atomic-file.ts';
+import { setUnderRepair } from '../../log/files/log-dir.ts';
 
 const pathIn = (directory: string): string => `${directory}/caudal-shortened-logs`;
 
@@ -19,6 +20,7 @@ export const writeShortened = (disk: Disk, directory: string, logs: ShortenedLog
 
 export async function removeShortened(disk: Disk, directory: string): Promise<void> {
   try {
+    await setUnderRepair(disk, directory, false);
     disk.remove(pathIn(directory));
     await disk.syncDirectory(directory);
   } catch (error) {

@@ -9,6 +9,8 @@ import { readTextIfAny, replaceFile } from './atomic-file.ts';
 
 /** Newest layout version that this release supports. */
 const layoutVersion = 1;
+/** Older releases would ignore a repair and its loss. They refuse this version, which lasts until the next start. */
+const repairVersion = 1001;
 export const identityFileName = 'meta.properties';
 /** Kafka has no such key, and ignores it. */
 const joinedKey = 'caudal.joined';
@@ -163,7 +165,7 @@ async function identityOf(
   const file = `${path}/${identityFileName}`;
   const version = Number(properties.get('version'));
   if (!Number.isInteger(version)) throw new LogDirError('damaged', `${file} has no version`);
-  if (version > layoutVersion) {
+  if (version > layoutVersion && version !== repairVersion) {
     const message = `log directory ${path} has format ${version}; this release knows formats up to ${layoutVersion}`;
     throw new LogDirError('newer-format', message);
   }
@@ -204,6 +206,15 @@ export function writeIdentity(disk: Disk, path: string, identity: LogDirIdentity
     `version=${layoutVersion}`,
   ];
   return replaceFile(disk, `${path}/${identityFileName}`, `${lines.join('\n')}\n`);
+}
+
+/** Sets or removes `repairVersion`. Rejects with DiskError. */
+export async function setUnderRepair(disk: Disk, path: string, isUnderRepair: boolean): Promise<void> {
+  const file = `${path}/${identityFileName}`;
+  const text = readTextIfAny(disk, file) ?? '';
+  const line = `version=${isUnderRepair ? repairVersion : layoutVersion}`;
+  const changed = text.replace(/^\s*version\s*[=:].*/m, line);
+  if (changed !== text) await replaceFile(disk, file, changed);
 }
 
 /** Parses the subset of Java properties that meta.properties uses. */

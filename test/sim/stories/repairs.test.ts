@@ -60,7 +60,10 @@ repairStory('a partition from a backup has the only loss', both, async (fixture)
   await fixture.backUp();
   await fixture.write('c', 'd');
   await fixture.cluster.stop(1);
-  assert.match(await repairAndStart(fixture, fromBackup), /Lost.*: offsets 2 to 3\nWithout --from/);
+  assert.match(
+    await repairAndStart(fixture, fromBackup),
+    /Lost.*: offsets 2 to 3\n.*caudal kept list.*\nWithout --from/,
+  );
   await fixture.assertContinuesAfter('a', 'b');
   await fixture.cluster.stop(1);
   await fixture.start();
@@ -209,6 +212,9 @@ async function interrupted(fixture: RepairFixture, planOf: typeof cutOrders): Pr
   return disks;
 }
 
+const opensInOldRelease = (disk: SimDisk): boolean =>
+  /^version=1$/m.test(Buffer.from(disk.readFile('/data/meta.properties')).toString());
+
 for (const [subject, damage, planOf] of [
   ['a partition', damagePartition, cutOrders],
   ['the write-ahead log', damageWal, planWalRepair],
@@ -224,31 +230,32 @@ for (const [subject, damage, planOf] of [
       for (const disk of disks) {
         machine.cutPower();
         machine.powerOn('everything', disk);
+        const isChanged = disk.list('/data').some(({ name }) => /^caudal-repair$|-stray$/.test(name));
+        assert.ok(!(isChanged && opensInOldRelease(disk)), 'release 0.3.0 would ignore the repair');
         // The start completes a committed repair. Otherwise the administrator repeats the command.
         if (!disk.exists(`/data/${stagedRepairName}`)) await (await planOf(fixture.context())).execute?.();
         await fixture.start();
+        assert.ok(opensInOldRelease(fixture.disk));
         await fixture.assertContinuesAfter('a', 'b');
       }
     },
   );
 
-repairStory('a repair is stale once an older release has run', ['without a bucket'], async (fixture) => {
-  const staged = `/data/${stagedRepairName}`;
-  await damagePartition(fixture);
-  const disk = (await interrupted(fixture, cutOrders)).find((one) => one.exists(staged))!;
-  const machine = fixture.cluster.machine(1);
-  machine.cutPower();
-  machine.powerOn('everything', disk);
-  // That release ignores the folder, and loses its power before its first checkpoint.
-  fixture.disk.rename(staged, '/data/ignored');
-  await fixture.start();
-  await fixture.bystanders.extendLedger();
-  machine.cutPower();
-  machine.powerOn('nothing');
-  fixture.disk.rename('/data/ignored', staged);
-  await fixture.start();
-  await fixture.bystanders.assertUnchanged();
-});
+repairStory(
+  'a start admits old releases after an abandoned repair',
+  ['without a bucket'],
+  async (fixture) => {
+    await damagePartition(fixture);
+    const disk = (await interrupted(fixture, cutOrders)).find((one) => !opensInOldRelease(one))!;
+    assert.ok(!disk.exists(`/data/${stagedRepairName}`));
+    const machine = fixture.cluster.machine(1);
+    machine.cutPower();
+    machine.powerOn('everything', disk);
+    await fixture.start();
+    assert.ok(opensInOldRelease(fixture.disk));
+    assert.equal(fixture.cluster.partition().losses, undefined);
+  },
+);
 
 repairStory('a lost checkpoint is reported only once', ['without a bucket'], async (fixture) => {
   const { cluster } = fixture;
