@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { cp } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import {
+  CopyObjectCommand,
   DeleteObjectCommand,
   GetObjectCommand,
   ListObjectsV2Command,
@@ -20,13 +21,14 @@ import {
 import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
 import { logBytesIn } from '../../support/log-bytes.ts';
 import { removeFolder } from '../../support/process.ts';
-import { skipWithoutGarage, startGarage } from '../../support/programs/s3/garage.ts';
+import { skipWithoutGarage } from '../../support/programs/s3/garage.ts';
 import type { S3Server, TestBucket } from '../../support/programs/s3/s3-server.ts';
 import { reservePort } from '../../support/reserved-port.ts';
+import { tieredBystander } from '../../support/wire/bystanders.ts';
 import { WireConnection } from '../../support/wire/connection.ts';
 import { append, newPath, newTopic, valuesOf, withClient } from './faults.ts';
 import { eventually, inImage, RunbookSection, scenario, succeed } from './section.ts';
-import { addBystanders } from './bystanders.ts';
+import { addBystanders, s3Server } from './bystanders.ts';
 
 const skip = await skipWithoutGarage();
 const adopt = 'caudal restore point --adopt-bucket';
@@ -198,14 +200,21 @@ async function olderDisk(fixture: BucketFixture, snapshot: string): Promise<void
   assert.deepEqual(await valuesOf(broker, 'clicks'), ['b']);
 }
 
-async function otherBucket(fixture: BucketFixture): Promise<void> {
+async function otherBucket(fixture: BucketFixture, checkBystanders: () => Promise<void>): Promise<void> {
   const other = await fixture.server.newBucket();
   await fixture.restart({ url: other.location.url });
   await fixture.untilProblem('wrong-bucket');
   await fixture.restart();
   await fixture.untilWorking();
+  await checkBystanders();
 
   await succeed(fixture.broker, 'caudal topic delete clicks');
+  // The adoption gives up the objects that are not copied.
+  const { topicId } = await withClient(fixture.broker, (cluster) => cluster.routeWhenReady(tieredBystander));
+  for (const Key of (await fixture.keys()).filter((key) => key.includes(topicId)))
+    await fixture.server.client.send(
+      new CopyObjectCommand({ Bucket: other.name, Key, CopySource: `${fixture.bucket.name}/${Key}` }),
+    );
   fixture.bucket = other;
   await fixture.restart();
   await fixture.untilProblem('wrong-bucket');
@@ -217,7 +226,7 @@ async function otherBucket(fixture: BucketFixture): Promise<void> {
 scenario(
   'The bucket',
   async (page, context) => {
-    const server = await startGarage();
+    const server = s3Server!;
     const controller = `127.0.0.1:${await reservePort()}`;
     const broker = await caudalPeer({
       args: ['--node-id', '1', '--controller', controller, '--peers', controller],
@@ -230,17 +239,14 @@ scenario(
       },
       program: inImage(),
     });
-    context.after(async () => {
-      await broker.remove();
-      await server.remove();
-    });
+    context.after(() => broker.remove());
     const fixture = new BucketFixture(page, broker, server, await server.newBucket());
     await context.test('feature', () => oldNode(fixture, controller));
     const checkBystanders = await addBystanders(() => [broker]);
     await context.test('denied, no-bucket, credentials and unavailable', () => wrongSettings(fixture));
     await context.test('damaged', () => damagedObject(fixture));
     await context.test('superseded', async () => olderDisk(fixture, await newPath(context)));
-    await context.test('wrong-bucket', () => otherBucket(fixture));
+    await context.test('wrong-bucket', () => otherBucket(fixture, checkBystanders));
     await checkBystanders();
   },
   skip,
@@ -282,7 +288,7 @@ async function reusedName(page: RunbookSection, broker: CaudalPeer): Promise<voi
 scenario(
   'Records are gone, but the bucket has them',
   async (page, context) => {
-    const server = await startGarage();
+    const server = s3Server!;
     const bucket = await server.newBucket();
     const broker = await caudalPeer({
       settings: {
@@ -294,13 +300,10 @@ scenario(
       },
       program: inImage(),
     });
-    context.after(async () => {
-      await broker.remove();
-      await server.remove();
-    });
+    context.after(() => broker.remove());
     await broker.start();
     await new BucketFixture(new RunbookSection('The bucket'), broker, server, bucket).untilWorking();
-    const checkBystanders = await addBystanders(() => [broker], { hasBucket: true });
+    const checkBystanders = await addBystanders(() => [broker]);
     await newTopic(broker, 'orders', ['a']);
     await succeed(broker, 'caudal restore point && caudal topic delete orders');
     assert.doesNotMatch(await page.run(broker, 'caudal restore topic NAME', { NAME: 'orders' }), /--id/);

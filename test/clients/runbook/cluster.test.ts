@@ -26,9 +26,10 @@ import {
   withWire,
 } from './faults.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';
-import { addBystanders } from './bystanders.ts';
+import { addBystanders, bystanderSettings } from './bystanders.ts';
 
 const settings = {
+  ...(await bystanderSettings()),
   'log.wal.file.bytes': '4194304',
   'offsets.topic.num.partitions': '1',
   'offsets.topic.replication.factor': '2',
@@ -61,6 +62,9 @@ function node(id: number, dataFolder?: string): Promise<CaudalPeer> {
   return caudalPeer({ args, settings, program: inImage(), ...(dataFolder && { dataFolder }) });
 }
 
+/** Otherwise a restore point might add copies to the kept records that a case counts. */
+const uncopied = new Map([['remote.log.copy.disable', 'true']]);
+
 async function untilHealthy(): Promise<void> {
   await withClient(one, (cluster) => untilVoters(cluster, 3, patienceMs));
   await untilReplicated([one, two, three]);
@@ -70,7 +74,7 @@ const produce = (topic: string, value: string): Promise<string> =>
   succeed(one, `echo ${value} | caudal produce ${topic}`);
 
 async function newTopic(name: string, replicas: number[]): Promise<void> {
-  const topic = { name, partitions: -1, replicationFactor: -1, configs: new Map(), assignments: [replicas] };
+  const topic = { name, partitions: -1, replicationFactor: -1, configs: uncopied, assignments: [replicas] };
   const [created] = await withClient(one, (cluster) => createTopics(cluster, [topic]));
   assert.equal(created!.error, undefined);
   await produce(name, 'a');
@@ -88,7 +92,7 @@ before(async () => {
   // No case erases broker 1.
   const offsets = { replicas: [[1, 2]], configs: { 'cleanup.policy': 'compact' } };
   await withWire(one, (client) => client.createTopic('__consumer_offsets', offsets));
-  checkBystanders = await addBystanders(() => [one, two, three], { replicas: [1, 2] });
+  checkBystanders = await addBystanders(() => [one, two, three], [1, 2]);
 });
 afterEach(() => checkBystanders());
 after(() => Promise.all([one, two, three].map((broker) => broker.remove())));
@@ -178,7 +182,7 @@ scenario('A partition without a leader', async (page) => {
 });
 
 scenario('Records have left a log', async (page, context) => {
-  const topic = { name: 'ledger', partitions: -1, replicationFactor: -1, configs: new Map() };
+  const topic = { name: 'ledger', partitions: -1, replicationFactor: -1, configs: uncopied };
   const assignments = [
     [1, 2],
     [3, 2],

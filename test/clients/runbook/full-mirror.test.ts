@@ -10,7 +10,7 @@ import { until } from '../../support/until.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import { append, newTopic, skipWithoutMount, untilMetric, valuesOf, withClient, withWire } from './faults.ts';
 import { eventually, inImage, scenario } from './section.ts';
-import { addBystanders } from './bystanders.ts';
+import { addBystanders, bystanderSettings } from './bystanders.ts';
 
 const settings = {
   'log.wal.file.bytes': '4194304',
@@ -27,7 +27,11 @@ scenario(
     const disk = smallDisk(context, 96)!;
     const source = await startCaudal({ settings });
     context.after(() => source.remove());
-    const target = await startCaudal({ settings, program: inImage(), dataFolder: join(disk, 'data') });
+    const target = await startCaudal({
+      settings: { ...(await bystanderSettings()), ...settings },
+      program: inImage(),
+      dataFolder: join(disk, 'data'),
+    });
     context.after(() => target.remove());
     const run = (step: string, words = {}): Promise<string> =>
       page.run(target, step, { MIRROR: 'old', SOURCE: source.bootstrap, ...words });

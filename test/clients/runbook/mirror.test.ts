@@ -11,14 +11,18 @@ import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
 import { numberedRecords, unexpiring } from '../../support/wire/fixed-records.ts';
-import { eventually, scenario, succeed } from './section.ts';
-import { addBystanders } from './bystanders.ts';
+import { eventually, inImage, scenario, succeed } from './section.ts';
+import { addBystanders, bystanderSettings } from './bystanders.ts';
 
 const has = (cause: string) => (mirror: MirrorView) => mirror.problems.some((one) => one.cause === cause);
 const isCopied = (mirror: MirrorView): boolean => mirror.problems.length === 0 && mirror.lagRecords === 0;
 
 scenario('A mirror', async (page, context) => {
-  const [source, target] = await Promise.all([startCaudal(), startCaudal()]);
+  const withBucket = await bystanderSettings();
+  const [source, target] = await Promise.all([
+    startCaudal(),
+    startCaudal({ settings: withBucket, program: inImage() }),
+  ]);
   const folder = await temporaryFolder('runbook-mirror');
   const there = new ClusterClient(ownClient(source.bootstrap, { retryTimeoutMs: patienceMs }));
   const here = new ClusterClient(ownClient(target.bootstrap, { retryTimeoutMs: patienceMs }));

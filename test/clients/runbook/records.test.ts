@@ -26,7 +26,7 @@ import {
 } from './faults.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, succeed } from './section.ts';
 import { shareBroker } from './shared-broker.ts';
-import { addBystanders } from './bystanders.ts';
+import { addBystanders, bystanderSettings } from './bystanders.ts';
 
 const settings = {
   'log.wal.file.bytes': '4194304',
@@ -58,7 +58,11 @@ scenario(
   'The disk is full',
   async (page, context) => {
     const disk = smallDisk(context, 96)!;
-    const peer = await startCaudal({ settings, program: inImage(), dataFolder: join(disk, 'data') });
+    const peer = await startCaudal({
+      settings: { ...(await bystanderSettings()), ...settings },
+      program: inImage(),
+      dataFolder: join(disk, 'data'),
+    });
     context.after(() => peer.remove());
     const checkBystanders = await addBystanders(() => [peer]);
     await newTopic(peer, 'kept', ['a']);

@@ -1,21 +1,27 @@
 // The section of the runbook about a schema registry that is not ready.
 
 import assert from 'node:assert/strict';
+import { caudalPeer } from '../../support/caudal.ts';
 import {
   askRegistry,
   avroOf,
   batchOfPairs,
   confluentVersion,
   fillSchemasTopic,
-  offAndOn,
   registerOn,
   schemaWithId,
 } from '../../support/schemas/stored-schemas.ts';
-import { eventually, scenario, succeed } from './section.ts';
-import { addBystanders } from './bystanders.ts';
+import { eventually, inImage, scenario, succeed } from './section.ts';
+import { addBystanders, bystanderSettings } from './bystanders.ts';
 
 scenario('The schema registry is not ready', async (page, context) => {
-  const { off, on } = await offAndOn(context, { settings: { 'caudal.topic.undelete.ms': '3600000' } });
+  const settings = { ...(await bystanderSettings()), 'caudal.topic.undelete.ms': '3600000' };
+  const off = await caudalPeer({ settings, program: inImage() });
+  const on = await caudalPeer({ settings, program: inImage(), dataFolder: off.dataFolder, registry: true });
+  context.after(async () => {
+    await on.remove();
+    await off.remove();
+  });
   const whileOff = async (...lines: readonly string[]): Promise<void> => {
     await on.stop();
     await off.start();
