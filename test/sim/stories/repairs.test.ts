@@ -46,7 +46,8 @@ async function damagePartition(fixture: RepairFixture): Promise<void> {
 
 /** The commit of the group has reached its segment, but the last records have not. */
 async function damageWal(fixture: RepairFixture, replicas = [1]): Promise<void> {
-  await create(fixture, replicas);
+  // With a lower minimum, the replica that is fenced first would not stay eligible.
+  await create(fixture, replicas, { 'min.insync.replicas': replicas.length });
   await fixture.write('a', 'b');
   await fixture.cluster.broker(1).storage.checkpointer.run();
   await fixture.write('corrupt', 'd', 'e');
