@@ -13,7 +13,8 @@ import { withClient, withWire } from './faults.ts';
 import { eventually } from './section.ts';
 
 /** One for all cases of a file. On a machine without an S3 server, there is no tiered bystander. */
-export const s3Server: S3Server | undefined = (await skipWithoutGarage()) === false ? await startGarage() : undefined;
+export const s3Server: S3Server | undefined =
+  (await skipWithoutGarage()) === false ? await startGarage() : undefined;
 after(() => s3Server?.remove());
 
 /** The settings that a broker or a cluster needs for the tiered bystander, with a new bucket. */
