@@ -1,4 +1,4 @@
-/** A mirror goes on copying between the plan of a recovery and its cut. Only that cut may remove these records. */
+/** The reasons for which a record may leave a history. A mirror goes on copying between the plan of a recovery and its cut. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PartitionHistory } from './partition-history.ts';
@@ -41,4 +41,16 @@ test('the plan of a recovery does not excuse an election without a new cut', () 
   commitRecord(history);
 
   assert.throws(() => electEmptyLog(history, 2, 1), /loses offset 0/);
+});
+
+test('retention covers a record that has outlived its last disk, but none that a fault took from the log', () => {
+  const history = plannedHistory();
+  const uploadedLate = commitRecord(history);
+  uploadedLate.fate = 'fault';
+  const taken = commitRecord(history);
+  history.release([taken], 'fault');
+
+  history.release([uploadedLate, taken], 'retention');
+
+  assert.deepEqual([uploadedLate.fate, taken.fate], ['retention', 'fault']);
 });

@@ -161,9 +161,11 @@ export class PartitionHistory {
   /** The log need not have these records any more. */
   release(records: readonly WrittenRecord[], fate?: Fate): void {
     for (const record of records.flat()) {
+      // A record can outlive its last disk, because its upload may still arrive.
+      const hasSurvived = record.fate === 'fault' && !record.isReleased && fate === 'retention';
       record.isReleased = true;
       record.leftAtMs = Math.min(record.leftAtMs, this.#watcher.nowMs());
-      if (record.fate === undefined || fate === 'deletion') record.fate = fate;
+      if (record.fate === undefined || fate === 'deletion' || hasSurvived) record.fate = fate;
     }
   }
 
