@@ -166,8 +166,14 @@ export class CheckedReader {
     return topic && this.#ledger.of(topic.id, index);
   }
 
+  /** A former leader may have written further records. They were never committed, so they do not count as lost. */
   #hasLostRecords(history: PartitionHistory, log: PartitionLog): boolean {
-    return history.hasChanged && history.written.in(log, log.logEndOffset - 1)?.isLost === true;
+    if (!history.hasChanged) return false;
+    for (let offset = log.logEndOffset - 1; offset >= 0; offset--) {
+      const record = history.written.in(log, offset);
+      if (record === undefined || record.committedAtMs !== undefined) return record?.isLost === true;
+    }
+    return false;
   }
 
   /** The response has the records of the history, and only compaction leaves gaps. */
