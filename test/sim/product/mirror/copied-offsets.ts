@@ -112,6 +112,15 @@ export class CopiedOffsets {
       .some((commits) => commits.some((one) => one.groupId === groupId && one.isLocal));
   }
 
+  /** A coordinator commits the first offset of a new partition. After a fold that is not 0, and it must skip no record. */
+  #isFirstOffset({ topic, partition, offset = 0 }: StoredCommit): boolean {
+    if (offset <= 0) return true;
+    const image = this.#target.topicNamed(topic);
+    if (image === undefined || image.fold?.history[partition]?.startOffset !== offset) return false;
+    const { records } = this.#target.ledger.of(image.id, partition);
+    return records.slice(0, offset).every(({ isReleased }) => isReleased);
+  }
+
   #check(commit: StoredCommit): void {
     const { offset, topic, partition, isLocal, leaderEpoch } = commit;
     if (offset === undefined || isLocal) return;
@@ -132,8 +141,7 @@ export class CopiedOffsets {
     // The source cluster knows a renamed topic by an earlier name.
     const names = new Set([`${topic}-${partition}`, ...histories.flatMap((one) => [...one.names])]);
     const originals = [...names].flatMap((name) => this.#atSource.get(`${commit.groupId} in ${name}`) ?? []);
-    // A coordinator commits 0 for a new partition.
-    if (offset > 0 && !originals.some((one) => (one.offset ?? -1) >= offset))
+    if (!this.#isFirstOffset(commit) && !originals.some((one) => (one.offset ?? -1) >= offset))
       throw new Violation(
         `the copied offset ${offset} of ${key} is beyond all commits at the source cluster`,
       );
