@@ -4,6 +4,7 @@ import { Consumer } from '../../../../client/consumer.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../../client/offsets.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import type { Desk } from '../admin/desk.ts';
+import { spareName } from '../admin/topic-lives.ts';
 import { checkExpiry, keptValues } from '../admin/kept-records.ts';
 import { insist } from '../fixture.ts';
 import { valuesIn } from '../model/written-records.ts';
@@ -35,7 +36,7 @@ async function readLogs(desk: Desk, { inLogs, all }: LogValues): Promise<void> {
   const { fixture, cluster } = desk;
   await insist(fixture, 'undelete all topics', async () => {
     const deleted = await listDeletedTopics(cluster);
-    for (const { topicId } of deleted) await undeleteTopic(cluster, topicId, `former-${topicId}`);
+    for (const { topicId } of deleted) await undeleteTopic(cluster, topicId, spareName(fixture, topicId));
     return deleted.length === 0;
   });
   await fixture.untilAgreed();

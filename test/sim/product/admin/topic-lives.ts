@@ -62,6 +62,13 @@ const stored = ({ topics }: Fixture, id: string): TopicImage | undefined =>
 /** A full disk purges deleted topics early. */
 const mayPurgeEarly = ({ setup }: Fixture): boolean => setup.faults.includes('full disk');
 
+/** A name for a deleted topic. Its id is not enough: a mirror may have copied that name from the other cluster. */
+export function spareName(fixture: Fixture, id: string): string {
+  let name = `former-${id}`;
+  while ((fixture.topicNamed(name)?.id ?? id) !== id) name += '-again';
+  return name;
+}
+
 async function undelete({ fixture, cluster }: Desk, id: TopicId, name: string): Promise<void> {
   await insist(fixture, `undelete ${name}`, async () => {
     if (fixture.topics.length === 0) return false;
@@ -97,7 +104,7 @@ export async function tidyUp(desk: Desk): Promise<void> {
     const id = topicId as TopicId;
     if (mayPurgeEarly(fixture)) fixture.ledger.purgedTopics.add(id);
     if (fixture.topicNamed(name) === undefined && fixture.prng.chance(0.7)) await undelete(desk, id, name);
-    else if (fixture.prng.chance(0.3)) await undelete(desk, id, `former-${id}`);
+    else if (fixture.prng.chance(0.3)) await undelete(desk, id, spareName(fixture, id));
     else await purge(desk, id);
     await fixture.untilAgreed();
   }
