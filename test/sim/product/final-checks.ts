@@ -185,11 +185,18 @@ export class FinalChecks {
       );
   }
 
-  /** Retention deletes the oldest segment if the others still have `retention.bytes`. */
+  /**
+   * Retention deletes the oldest segment if the others still have `retention.bytes`. A follower may have smaller
+   * segments than its leader, and needs each one with records that the leader's disk has.
+   */
   #obeysSize(history: PartitionHistory): boolean {
-    return this.#replicasOf(history).every(({ stored: { log } }) => {
+    const replicas = this.#replicasOf(history);
+    return replicas.every(({ stored: { log } }) => {
       const { cleanupPolicy } = log.config;
-      return !cleanupPolicy.includes('delete') || log.size - log.segments[0]!.size < retentionBytes;
+      const oldest = log.segments[0]!;
+      if (!cleanupPolicy.includes('delete') || log.size - oldest.size < retentionBytes) return true;
+      const led = replicas.find(({ leader }) => leader !== undefined)?.stored.log;
+      return led !== undefined && led !== log && oldest.nextOffset > led.localStartOffset;
     });
   }
 
