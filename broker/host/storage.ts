@@ -104,7 +104,7 @@ export function lostFileHandler(
  */
 export async function openStorage(options: StorageOptions): Promise<OpenedStorage> {
   const { ports, directory, configs } = options;
-  const { identity, lock } = await withSpace(options, () =>
+  const { identity, lock, isUnderRepair } = await withSpace(options, () =>
     openLogDir(ports.disk, {
       path: directory,
       nodeId: brokerId(options.nodeId),
@@ -139,7 +139,8 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
       identity,
       directoryId: identity.directoryId,
       place: lock.place,
-      shortened: readShortened(ports.disk, directory),
+      // The start must admit older releases again, also if the repair was never committed.
+      shortened: readShortened(ports.disk, directory) ?? (isUnderRepair === true ? [] : undefined),
       ignoresCase,
       close: async (brokerEpoch) => {
         try {

@@ -48,8 +48,6 @@ export async function commitRepair(context: RepairContext, state: RepairedState)
     await replaceRecoveryCheckpoint({ ...context, directory: staging }, state.points);
   const earlier = readShortened(disk, directory) ?? [];
   await writeShortened(disk, staging, [...earlier, ...state.shortened]);
-  // A start admits older releases again when it removes this file, also if the repair was never committed.
-  await writeShortened(disk, directory, earlier);
   await setUnderRepair(disk, directory, true);
   disk.rename(staging, `${directory}/${stagedRepairName}`);
   await finishRepair(context);

@@ -20,9 +20,10 @@ export const writeShortened = (disk: Disk, directory: string, logs: ShortenedLog
 
 export async function removeShortened(disk: Disk, directory: string): Promise<void> {
   try {
-    await setUnderRepair(disk, directory, false);
-    disk.remove(pathIn(directory));
+    if (disk.exists(pathIn(directory))) disk.remove(pathIn(directory));
     await disk.syncDirectory(directory);
+    // A full disk may refuse this. The next start then repeats it.
+    await setUnderRepair(disk, directory, false);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
   }

@@ -53,6 +53,8 @@ export interface OpenedLogDir {
   readonly lock: DirectoryLock;
   /** True when the folder was empty and has just been formatted. */
   readonly formatted: boolean;
+  /** See `setUnderRepair`. */
+  readonly isUnderRepair?: boolean;
 }
 
 export interface LogDirRequest {
@@ -78,8 +80,10 @@ export async function openLogDir(disk: Disk, request: LogDirRequest): Promise<Op
     const text = readTextIfAny(disk, `${path}/${identityFileName}`) ?? '';
     // If formatting was interrupted, the directory entry may not be durable yet.
     await disk.syncDirectory(path);
-    const identity = await identityOf(disk, request, parseProperties(text));
-    return { identity, lock, formatted: false };
+    const properties = parseProperties(text);
+    const identity = await identityOf(disk, request, properties);
+    const isUnderRepair = Number(properties.get('version')) === repairVersion;
+    return { identity, lock, formatted: false, isUnderRepair };
   } catch (error) {
     lock?.release();
     if (!(error instanceof DiskError)) throw error;

@@ -21,7 +21,10 @@ import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import type { FileRanges } from '../../../common/port/file-ranges.ts';
 import { checkBatches, runCheck } from '../../../common/protocol/stored/check-batches.ts';
 import { batchOf, record, withFlippedBit } from '../../support/wire/batch.ts';
+import { startBroker } from '../world/sim-broker.ts';
+import { SimClient } from '../world/sim-client.ts';
 import { SimTimers } from '../world/sim-timers.ts';
+import { SimWorld } from '../world/sim-world.ts';
 import { CompactionFixture } from './compaction-fixture.ts';
 
 const keyed = (keys: readonly string[], bytes = 1): Uint8Array =>
@@ -310,4 +313,32 @@ test('an older segment without gaps is scanned only once, and gets no file', asy
     await fixture.restart();
   }
   assert.ok(!fixture.disk.exists(proofPath(fixture)));
+});
+
+test('a broker without compaction scans its older segments too', async () => {
+  const world = new SimWorld(1);
+  const machine = world.machine('10.0.0.1');
+  await world.run(async () => {
+    const broker = await startBroker(machine, { settings: ['log.cleaner.enable=false'] });
+    const client = new SimClient(world.machine('10.0.0.2'), machine);
+    const producer = await client.cluster.retry(() => client.producer('old'));
+    await producer.send(0, record('value', { timestamp: machine.clock.wall() }));
+    await producer.flush();
+    const stored = [...broker.storage.store.partitions()].find(({ log }) => log.topic === 'old')!;
+    stored.unprovenEnd = 1;
+    await world.sleep(100_000);
+    assert.equal(stored.unprovenEnd, 0);
+  });
+});
+
+test('a full disk stops no roll, and the proof is completed later', async () => {
+  const fixture = await withCopied([2, 6, 10]);
+  fixture.disk.capacityBytes = fixture.disk.usedBytes;
+  assert.ok(fixture.log.roll());
+  assert.ok(fixture.log.segments[0]!.proof.isIncomplete);
+  fixture.disk.capacityBytes = Infinity;
+  copy(fixture, [11]);
+  await fixture.restart();
+  await idleForMinute(fixture);
+  await assertProven(fixture, [2, 6, 10]);
 });

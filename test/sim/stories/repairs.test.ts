@@ -10,13 +10,14 @@ import type { RepairContext, RepairPlan } from '../../../broker/repair/repair.ts
 import { planStrayRepair } from '../../../broker/repair/stray-repair.ts';
 import { planWalRepair } from '../../../broker/repair/wal-repair.ts';
 import { stagedRepairName } from '../../../broker/log/recovery/staged-repair.ts';
+import { DiskError, type OpenMode } from '../../../common/port/disk.ts';
 import type { BrokerRegistrationRequest } from '../../../common/protocol/generated/broker-registration.ts';
 import { batchBytes } from '../../../common/protocol/record-batch.ts';
 import { ledgerBystander, valuesFrom } from '../../support/wire/bystanders.ts';
 import { RawProducer } from '../../support/wire/raw-producer.ts';
 import { Administrator } from '../scenario/administrator.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import type { SimDisk } from '../world/sim-disk.ts';
+import { SimDisk } from '../world/sim-disk.ts';
 import { type RepairFixture, type RepairLayout, repairStory } from './repair-fixture.ts';
 
 const both: readonly RepairLayout[] = ['alone', 'in a cluster'];
@@ -257,6 +258,40 @@ repairStory(
     assert.equal(fixture.cluster.partition().losses, undefined);
   },
 );
+
+/** The disk has no space for a new `meta.properties` during `work`. */
+async function withoutSpace(work: () => Promise<unknown>): Promise<void> {
+  const open = Reflect.get(SimDisk.prototype, 'open');
+  function refusing(this: SimDisk, path: string, mode: OpenMode): unknown {
+    if (path === '/data/meta.properties.tmp') throw new DiskError('no-space', path, 'ENOSPC');
+    return open.call(this, path, mode);
+  }
+  const replaced = mock.method(SimDisk.prototype, 'open', refusing);
+  await work().finally(() => replaced.mock.restore());
+}
+
+repairStory('a repair on a full disk hides no later loss', ['without a bucket'], async (fixture) => {
+  await damageWal(fixture);
+  await assert.rejects(
+    withoutSpace(() => repairAndStart(fixture, planWalRepair)),
+    /ENOSPC/,
+  );
+  fixture.disk.removeDirectory('/data/wal');
+  await fixture.start();
+  assert.equal(fixture.cluster.partition().losses?.length, 1);
+  await fixture.assertContinuesAfter('a', 'b');
+});
+
+repairStory('a start on a full disk reports a repair only once', ['without a bucket'], async (fixture) => {
+  await damagePartition(fixture);
+  await (await cutOrders(fixture.context())).execute!();
+  await withoutSpace(() => fixture.start());
+  await fixture.cluster.stop(1);
+  await fixture.start();
+  assert.deepEqual(fixture.cluster.broker(1).storage.shortened, []);
+  assert.ok(opensInOldRelease(fixture.disk));
+  await fixture.assertContinuesAfter('a', 'b');
+});
 
 repairStory('a lost checkpoint is reported only once', ['without a bucket'], async (fixture) => {
   const { cluster } = fixture;
