@@ -4,12 +4,12 @@
 // The lost voters may have committed records that this log lacks. This cannot be detected, so `readQuorum` first shows the administrator
 // what the log has. A node that returns with such records is refused (`../metadata/lineage-gate.ts`).
 //
-// The recovery skips the producer ids that the lost voters may have assigned. In a cluster with a bucket, it also skips the leader epochs of
-// forgotten leaders, because these may have uploaded objects.
+// The recovery skips the producer ids and leader epochs that the lost voters may have assigned. A stale
+// replica may count as complete again, and lead without an unclean election. So each partition gets a
+// possible loss, which takes groups back to the end of that replica, and the registry skips ids.
 
 import { leaderEpoch, type LeaderEpoch, type Offset } from '../../../common/base/brand.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { remoteVersion } from '../../core/metadata/features.ts';
 import {
   copyProducerIdJump,
   recoverySkips,
@@ -84,9 +84,9 @@ export async function makeOnlyVoter(self: ReplicaKey, options: QuorumRecoveryOpt
     // It comes first, so that each log with the new epoch has the new lineage.
     lineageRecord(lineageIn(image.configs), step),
     skippedProducerIdsRecord(image, recoverySkips * copyProducerIdJump),
-    // A stale replica of `_schemas` may count as complete again, and lead without an unclean election.
     ...(schemaLosses === undefined ? [] : [schemaLossesRecord(schemaLosses + recoverySkips)]),
-    ...(image.features.has(remoteVersion) ? [...counted, ...skippedEpochRecords(image, recoverySkips)] : []),
+    ...counted,
+    ...skippedEpochRecords(image, recoverySkips, step.timeMs),
   ];
   const { log, tools } = await openMetadataFolder(options);
   try {

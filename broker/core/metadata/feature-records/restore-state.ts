@@ -5,6 +5,7 @@
 import { type BrokerId, partitionId, type TopicId, type Uuid } from '../../../../common/base/brand.ts';
 import { configRecord } from '../../../../common/protocol/generated/record/config-record.ts';
 import { producerIdsRecord } from '../../../../common/protocol/generated/record/producer-ids-record.ts';
+import { lossesFields, withLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import { configValuesOf } from '../configs.ts';
 import type { MetadataImage } from '../image.ts';
 import type { MetadataRecord } from '../metadata-record.ts';
@@ -132,16 +133,20 @@ export const epochAfterTakeover = (
 ): number =>
   Math.max(epoch + (generation - generationOf(image)) * leaderEpochJump, generation * leaderEpochJump);
 
-/** Gives each partition a higher leader epoch. It keeps its leader. */
+/** Gives each partition a higher leader epoch. It keeps its leader. `lossAtMs` notes a possible loss. */
 export const raisedEpochRecords = (
   image: MetadataImage,
   nextOf: (epoch: number, topicId: TopicId, index: number) => number,
+  lossAtMs?: number,
 ): MetadataRecord[] =>
   [...storedTopics(image.topics)].flatMap(({ id, partitions }) =>
     partitions.map((partition, index): MetadataRecord => {
+      const leaderEpoch = nextOf(partition.leaderEpoch, id, index);
+      const loss = lossAtMs === undefined ? undefined : { leaderEpoch, atMs: lossAtMs, offset: -1 };
       const value = {
         ...recordOfPartition(id, partitionId(index), partition),
-        leaderEpoch: nextOf(partition.leaderEpoch, id, index),
+        ...(loss && lossesFields(withLoss(partition.losses, loss))),
+        leaderEpoch,
         partitionEpoch: partition.partitionEpoch + 1,
       };
       return { type: 'PartitionRecord', value };
@@ -149,9 +154,9 @@ export const raisedEpochRecords = (
   );
 
 /** For a copy or a recovered quorum. Leaders that its metadata does not know may have uploaded objects. */
-export const skippedEpochRecords = (image: MetadataImage, skips = 1): MetadataRecord[] => [
+export const skippedEpochRecords = (image: MetadataImage, skips = 1, lossAtMs?: number): MetadataRecord[] => [
   ...restoreStateRecords({ skips: restoreStateOf(image).skips + skips }),
-  ...raisedEpochRecords(image, (epoch) => epoch + skips * copyEpochJump),
+  ...raisedEpochRecords(image, (epoch) => epoch + skips * copyEpochJump, lossAtMs),
   // Those leaders may have added a partition again that a fold has removed. It has then continued after its last epoch.
   ...[...storedTopics(image.topics)].flatMap(({ id, partitions, fold }) =>
     (fold?.history ?? []).flatMap(({ leaderEpoch }, index) =>
