@@ -1,6 +1,8 @@
 /** A log that is rebuilt from objects starts after a gap that a deletion has left, and before a gap that is damage. */
 import assert from 'node:assert/strict';
 import { bucketLimits } from '../../../broker/limits.ts';
+import { destroyKept } from '../../../client/kept/kept-destroy.ts';
+import { listKept } from '../../../client/kept/kept-list.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { eraseAndElect, startLeaderless } from './election-fixture.ts';
@@ -87,11 +89,12 @@ scenario('a restored cluster keeps the records of its point that lie before the 
   assert.deepEqual(await exported(fixture), fixture.values.slice(0, 2));
 });
 
-/** The first object has the offsets 0 and 1, and is kept because an election has lost offset 1. The next two end at 5. */
-async function beginWithKeptObject(fixture: TieredFixture): Promise<void> {
+/** After `earlier` objects, one is kept because an election has lost the second of its two records. Two more follow. */
+async function beginWithKeptObject(fixture: TieredFixture, earlier = 0): Promise<void> {
   const { cluster, admin, bucket } = fixture;
   await admin.set('broker', 'caudal.remote.election.wait.ms', 2_000);
   await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
+  await fixture.writeObjects(earlier, 2, 3);
   await takePoint(fixture);
   bucket.refusal = 'throttled';
   await fixture.write(1);
@@ -99,7 +102,7 @@ async function beginWithKeptObject(fixture: TieredFixture): Promise<void> {
   await fixture.write(1);
   bucket.heal();
   await fixture.untilRemote(2);
-  assert.equal(fixture.keys.length, 1);
+  assert.equal(fixture.keys.length, earlier + 1);
   cluster.kill(2);
   bucket.refusal = 'unavailable';
   await startLeaderless(fixture, 3);
@@ -111,10 +114,13 @@ async function beginWithKeptObject(fixture: TieredFixture): Promise<void> {
   await fixture.writeObjects(2, 2, 3);
 }
 
-/** The bucket refuses to delete the first object. */
 async function beginWithStuckObject(fixture: TieredFixture, count: number): Promise<void> {
   await fixture.cluster.create(orders, [3, 2], { ...tiered, 'min.insync.replicas': '1' });
   await fixture.writeObjects(count, 2, 3);
+  refuseFirstDeletion(fixture);
+}
+
+function refuseFirstDeletion(fixture: TieredFixture): void {
   const [first] = fixture.keys;
   fixture.bucket.onRequest = (operation, key) => {
     if (operation === 'delete' && key === first) throw new ObjectStoreError('unavailable', 'try later');
@@ -218,33 +224,66 @@ function withShortDelays(title: string, play: (fixture: TieredFixture) => Promis
   });
 }
 
-withShortDelays('a bucket that fails each put still loses its expired objects', async (fixture) => {
-  await fixture.cluster.create(orders, [3], tiered);
-  await fixture.writeObjects(10, 3);
-  fixture.bucket.onRequest = (operation) => {
-    if (operation === 'put') throw new ObjectStoreError('unavailable', 'insufficient storage');
-  };
-  await fixture.write(2);
-  await fixture.sleep(20_000);
-  await fixture.deleteBefore(20);
-  await fixture.cluster.until(() => fixture.keys.length === 0);
-});
+scenario(
+  'a bucket at its quota loses its expired objects after an empty note, and uploads go on',
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
+    await cluster.create(orders, [3], tiered);
+    await fixture.writeObjects(10, 3);
+    bucket.quotaBytes = bucket.objects.values().reduce((sum, { length }) => sum + length, 0);
+    await fixture.write(2);
+    await fixture.sleep(5_000);
+    assert.equal(fixture.keys.length, 10);
+    await fixture.deleteBefore(20);
+    await fixture.sleep(30_000);
+    const noteSizes = notesIn(fixture).map((key) => bucket.objects.get(key)!.length);
+    assert.deepEqual([fixture.keys.length, noteSizes], [1, [0]]);
+    await fixture.untilRemote(3);
+    await fixture.assertWhole(3, 20);
+  },
+);
 
-withShortDelays('a full bucket widens a noted gap after a kept object, but opens none', async (fixture) => {
-  await beginWithKeptHead(fixture);
-  refuseNotes(fixture);
-  await fixture.sleep(20_000);
-  await fixture.deleteBefore(4);
-  await fixture.sleep(20_000);
-  assert.equal(fixture.keys.length, 3);
-  fixture.bucket.onRequest = () => {};
-  await fixture.sleep(65_000);
-  assert.equal(fixture.keys.length, 2);
-  refuseNotes(fixture);
-  await fixture.deleteBefore(6);
-  await fixture.sleep(20_000);
-  assert.equal(fixture.keys.length, 1);
-});
+withShortDelays(
+  'a bucket that fails each put keeps its expired objects until it takes the note',
+  async (fixture) => {
+    const { cluster, bucket } = fixture;
+    await cluster.create(orders, [3], tiered);
+    await fixture.writeObjects(3, 3);
+    bucket.onRequest = (operation) => {
+      if (operation === 'put') throw new ObjectStoreError('unavailable', 'insufficient storage');
+    };
+    await fixture.sleep(20_000);
+    await fixture.deleteBefore(4);
+    await fixture.sleep(30_000);
+    assert.equal(fixture.keys.length, 3);
+    assert.equal(cluster.warnings.filter((line) => line.includes('raise its quota')).length, 1);
+    bucket.onRequest = () => {};
+    await fixture.sleep(65_000);
+    assert.deepEqual([fixture.keys.length, notesIn(fixture).length], [1, 1]);
+  },
+);
+
+const endsOfKeeping: Record<string, (fixture: TieredFixture) => Promise<unknown>> = {
+  'is destroyed': async ({ admin: { client } }) => destroyKept(client, (await listKept(client)).entries),
+  expires: ({ admin }) => admin.set('broker', 'caudal.kept.records.ms', 1_000),
+};
+
+for (const [name, end] of Object.entries(endsOfKeeping))
+  scenario(
+    `a restore has no gap if a kept object around the start ${name} before an older one`,
+    async (fixture) => {
+      await beginWithKeptObject(fixture, 1);
+      await takePoint(fixture);
+      refuseFirstDeletion(fixture);
+      await fixture.deleteBefore(3);
+      await fixture.sleep(5_000);
+      await end(fixture);
+      await fixture.cluster.until(() => fixture.keys.length === 3);
+      loseAll(fixture);
+      await restore(fixture, [4]);
+      assert.equal(fixture.cluster.log(4).logStartOffset, 3);
+    },
+  );
 
 withShortDelays('the object of a late put is deleted, and one note stays', async (fixture) => {
   await beginWithLatePut(fixture);

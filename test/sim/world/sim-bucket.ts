@@ -66,6 +66,8 @@ export class SimBucket {
   /** While it is set, all requests fail with it: `unavailable` is an outage, `credentials` are expired ones. */
   refusal: ObjectStoreErrorCode | undefined;
   ignoresChecksums = false;
+  /** A put that adds bytes fails if the objects would then have more, as in Garage. */
+  quotaBytes: number = Infinity;
   latencyMs = 20;
   bytesPerMs = 100_000;
   slowMs = 5_000;
@@ -180,8 +182,15 @@ export class SimBucket {
     bytes[at] = bytes[at]! ^ (1 << this.#prng.below(8));
   }
 
+  #exceedsQuota(key: string, body: Uint8Array): boolean {
+    const added = body.length - (this.objects.get(key)?.length ?? 0);
+    if (added <= 0 || this.quotaBytes === Infinity) return false;
+    return this.objects.values().reduce((sum, { length }) => sum + length, added) > this.quotaBytes;
+  }
+
   #put(key: string, body: Uint8Array, checksum: number): Call<void> {
     const effect = (): (() => void) => {
+      if (this.#exceedsQuota(key, body)) throw failure('denied');
       this.#flip(body, 'flippedUpload');
       if (!this.ignoresChecksums && crc32c(body, 0, body.length) !== checksum) throw failure('checksum');
       this.generated.delete(key);

@@ -17,6 +17,7 @@ import {
   type EpochRange,
 } from '../rules/invalidation.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
+import { notesOfDeletion } from '../rules/history/deletion-notes.ts';
 import type { NoteChanges } from '../rules/history/loss-notes.ts';
 import { partitionPrefix } from '../rules/object-key.ts';
 
@@ -104,6 +105,28 @@ export class InvalidationStore {
   ): Promise<void> {
     for (const note of missing) await this.write({ ...note, ...place }, keepMs);
     for (const note of disproved) await this.#undo(note, logStart);
+  }
+
+  /**
+   * Must succeed before `passed` is deleted. A bucket at its quota may still take an empty note. That is only the second
+   * choice: if the period changes, release 0.3.0 writes such a note again with the topic id as the name of the topic.
+   */
+  async noteDeletion(
+    passed: readonly EpochRange[],
+    known: readonly ListedInvalidation[],
+    place: Omit<NewInvalidation, keyof Invalidation>,
+    keepMs: number,
+  ): Promise<void> {
+    const { missing, disproved } = notesOfDeletion(passed, known);
+    for (const note of missing) {
+      try {
+        await this.write({ ...note, ...place }, keepMs);
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError)) throw error;
+        await this.write({ ...note, ...place, topic: '' }, keepMs);
+      }
+    }
+    for (const note of disproved) await this.delete(note);
   }
 
   /** Deletes an invalidation whose records are in the log again. The records below `logStart` keep their note. */

@@ -12,6 +12,7 @@ import type {
   DestroyKeptRecordsRequest,
   DestroyKeptRecordsResponseEntry,
 } from '../../../../common/protocol/generated/destroy-kept-records.ts';
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
@@ -19,6 +20,8 @@ import type { RemoteObject } from '../rules/object-key.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
+import type { InvalidationStore } from '../invalid/invalidation-store.ts';
+import { partsBelow } from '../rules/history/deletion-notes.ts';
 import type { BucketEntry } from '../rules/invalid-entries.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { offsetsInLog } from '../leader-history.ts';
@@ -26,11 +29,13 @@ import type { InvalidObject, PointWithContent } from '../rules/invalid-parts.ts'
 import { planDestruction } from '../rules/destruction-plan.ts';
 
 export interface DestructionContext {
-  readonly ports: Pick<BrokerPorts, 'timers' | 'crc32c'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'crc32c'>;
+  readonly config: () => BrokerConfig;
   readonly clusterId: string;
   readonly image: () => MetadataImage;
   readonly replicas: Pick<ReplicaManager, 'storedTopic'>;
   readonly calls: BucketCalls;
+  readonly invalidationStore: InvalidationStore;
 }
 
 type FileOutcome = { readonly kind: 'destroyed' } | { readonly kind: 'stays'; readonly reason: string };
@@ -58,6 +63,36 @@ function objectObstacle(
     valid &&
     `an object also has offsets ${valid.from} to ${valid.end - 1} of the log; try again when retention or a deletion has removed those`
   );
+}
+
+/** Writes the deletion note of the objects below the start. Resolves to the reasons why objects must stay, by key. */
+async function noteDeletion(
+  context: DestructionContext,
+  request: DestroyKeptRecordsRequest,
+  files: readonly InvalidObject[],
+): Promise<Map<string, string>> {
+  const { invalidationStore, replicas, ports, config } = context;
+  const { topic, topicId, partitionIndex: index } = request;
+  const obstacles = new Map<string, string>();
+  const objects: RemoteObject[] = [];
+  for (const { key, stored } of files) {
+    if (stored.kind !== 'object') continue;
+    const obstacle = objectObstacle(context, request, stored.object);
+    if (obstacle === undefined) objects.push(stored.object);
+    else obstacles.set(key, obstacle);
+  }
+  const start = replicas.storedTopic(topicId)?.replicas[index]?.leader?.stored.log.logStartOffset ?? 0;
+  const passed = partsBelow(start, objects);
+  if (passed.length === 0) return obstacles;
+  try {
+    const known = await invalidationStore.list(topicId, index);
+    const place = { topicId, index, topic, sinceMs: ports.clock.wall() };
+    await invalidationStore.noteDeletion(passed, known, place, config().caudalKeptRecordsMs);
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError)) throw error;
+    for (const { key } of objects) obstacles.set(key, `the bucket fails (${error.code})`);
+  }
+  return obstacles;
 }
 
 async function destroyFile(
@@ -93,9 +128,10 @@ export async function destroyInBucket(
     points,
   });
   const outcomes = new Map<string, FileOutcome>();
-  for (const [key, reason] of obstacles) outcomes.set(key, { kind: 'stays', reason });
+  const staying = await noteDeletion(context, request, files);
+  for (const [key, reason] of [...obstacles, ...staying]) outcomes.set(key, { kind: 'stays', reason });
   await processInParallel(
-    files,
+    files.filter(({ key }) => !staying.has(key)),
     () => changesInFlight,
     async (one) => void outcomes.set(one.key, await destroyFile(context, request, one)),
   );

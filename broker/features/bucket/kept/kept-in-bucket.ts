@@ -8,7 +8,6 @@ import type {
   DestroyKeptRecordsResponseEntry,
 } from '../../../../common/protocol/generated/destroy-kept-records.ts';
 import type { ReadKeptRecordsRequest } from '../../../../common/protocol/generated/read-kept-records.ts';
-import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { type InvalidCatalog, invalidCatalog, type InvalidSources } from '../invalid/invalid-catalog.ts';
 import { type BucketEntry, bucketEntries } from '../rules/invalid-entries.ts';
@@ -19,9 +18,8 @@ import { BucketReads } from './bucket-reads.ts';
 import { type KeptPage, presentName, type SharedKeptPlace } from '../../../host/kept/kept-place.ts';
 import type { OpenBucket } from '../open-bucket.ts';
 
-export interface KeptInBucketOptions extends Omit<DestructionContext, 'calls'> {
+export interface KeptInBucketOptions extends Omit<DestructionContext, 'calls' | 'invalidationStore'> {
   readonly brokerId: BrokerId;
-  readonly config: () => BrokerConfig;
 }
 
 /** A person waits for the answer, and can repeat the command. */
@@ -139,7 +137,8 @@ export class KeptInBucket implements SharedKeptPlace {
 
   async destroy(request: DestroyKeptRecordsRequest): Promise<DestroyKeptRecordsResponseEntry[]> {
     const catalog = await this.#catalogOf(request);
-    const context = { ...this.#options, calls: this.#sources.calls };
+    const { calls, invalidationStore } = this.#sources;
+    const context = { ...this.#options, calls, invalidationStore };
     const results = await destroyInBucket(context, request, this.#entriesIn(catalog), catalog.points);
     this.#reads.clear();
     return results;

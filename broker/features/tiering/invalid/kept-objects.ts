@@ -21,7 +21,7 @@ import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
 import { logInvalid } from '../../bucket/invalid/invalid-log.ts';
 import { historyOfLog } from './log-continuation.ts';
-import { type DeletionFacts, type KeepingTime, type Garbage, KeepingJudge } from '../rules/keeping-judge.ts';
+import { type KeepingTime, type Garbage, KeepingJudge } from '../rules/keeping-judge.ts';
 
 export interface KeptObjectsContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
@@ -50,8 +50,8 @@ export class KeptObjects {
     return this.#judge.keptSinceMs(offset);
   }
 
-  get deletionFacts(): DeletionFacts {
-    return this.#judge.deletionFacts;
+  get notes(): readonly ListedInvalidation[] {
+    return this.#judge.notes;
   }
 
   get hasLosses(): boolean {

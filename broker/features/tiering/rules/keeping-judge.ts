@@ -35,7 +35,6 @@ import type { PossibleLoss } from '../../../../common/protocol/history/possible-
 import type { DestroyingReason } from '../../../core/removal/reasons.ts';
 import { hasUsedRetention } from '../../../core/removal/source-start.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
-import { wasPassed } from '../../bucket/rules/object-runs.ts';
 import { removalNotes } from '../../bucket/rules/removal-notes.ts';
 import { type NoteChanges, notesFor } from '../../bucket/rules/history/loss-notes.ts';
 
@@ -58,15 +57,6 @@ export interface SiftedLog {
 export interface Garbage {
   readonly object: RemoteObject;
   readonly reason: DestroyingReason;
-}
-
-/** The facts of a listing that the deletion of its garbage needs. */
-export interface DeletionFacts {
-  /** The deletion of an object that ends above this offset may leave a gap that no note explains. */
-  readonly gapFrom: number;
-  readonly notes: readonly ListedInvalidation[];
-  /** The wall-clock time at which the listing has begun. */
-  readonly listedMs: number;
 }
 
 /** The kept objects with the same leader epoch and period. */
@@ -93,7 +83,6 @@ const isOver = (sinceMs: number, { now, keepMs }: KeepingTime): boolean => now >
 export class KeepingJudge {
   /** The period of a missing invalidation begins here. */
   readonly beganMs: number;
-  #gapFrom = Infinity;
   readonly #leaderEpoch: number;
   /** The losses of the partition whose period has not ended. */
   readonly #losses: readonly PossibleLoss[];
@@ -129,8 +118,8 @@ export class KeepingJudge {
       .reduce((first, { end, sinceMs }) => (end > offset ? Math.min(first, sinceMs) : first), Infinity);
   }
 
-  get deletionFacts(): DeletionFacts {
-    return { gapFrom: this.#gapFrom, notes: this.#invalidations ?? [], listedMs: this.beganMs };
+  get notes(): readonly ListedInvalidation[] {
+    return this.#invalidations ?? [];
   }
 
   /** True if the log has lost records within the period. */
@@ -215,10 +204,6 @@ export class KeepingJudge {
     const known = this.#kept.get(key) ?? { from: Infinity, end, count: 0 };
     const from = Math.min(known.from, invalidFrom(invalidation, object));
     const count = known.count + 1;
-    const offset = invalidation.removed === undefined ? invalidFrom(invalidation, object) : end;
-    const edge = { object, offset };
-    if (!wasPassed(edge, -1, [invalidation]) && !wasPassed(edge, -1, this.#invalidations ?? []))
-      this.#gapFrom = Math.min(this.#gapFrom, offset);
     this.#kept.set(key, { leaderEpoch, from, end: Math.max(known.end, end), count, sinceMs, isRoutine });
   }
 

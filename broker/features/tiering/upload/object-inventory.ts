@@ -35,11 +35,10 @@ type KnownObjects =
   /** `guest`: this cluster could not write at the listing. That may have shown objects of another owner, which are gone by now. */
   | { readonly kind: 'own' | 'guest'; readonly summary: ObjectSummary; readonly damagedFrom: number };
 
-/** The objects that end up to `end` are deleted, or kept. The other fields describe the kept ones. */
+/** The objects that end up to `end` are deleted, or kept. `keptSinceMs` describes the kept ones. */
 interface ClearedObjects {
   readonly end: number;
   readonly keptSinceMs: number;
-  readonly gapFrom: number;
 }
 
 /** The methods that make requests must run one at a time. They reject with ObjectStoreError. */
@@ -335,14 +334,12 @@ export class ObjectInventory {
     const { topic } = this.place;
     const objects = kept.sift(garbage, this.summary!, this.#context.metadata.image(), topic);
     const clearedSinceMs = cleared?.keptSinceMs ?? Infinity;
-    const facts = kept.deletionFacts;
-    const gapFrom = Math.min(cleared?.gapFrom ?? Infinity, facts.gapFrom);
-    this.#garbage = objects.length > 0 ? { ...facts, objects, confirmedStart, gapFrom } : undefined;
+    this.#garbage = objects.length > 0 ? { objects, confirmedStart, notes: kept.notes } : undefined;
     if (kept.count > (this.#kept?.count ?? 0)) kept.log(topic.name);
     this.#kept = kept;
     this.#objectCount = this.summary!.objects;
     const keptSinceMs = Math.min(clearedSinceMs, kept.keptSinceMs(0));
-    this.#cleared = firstEnd <= confirmedStart ? { end: firstEnd - 1, keptSinceMs, gapFrom } : undefined;
+    this.#cleared = firstEnd <= confirmedStart ? { end: firstEnd - 1, keptSinceMs } : undefined;
     return { firstEnd, keptSinceMs };
   }
 

@@ -26,15 +26,22 @@ const includes = (note: Invalidation, other: Invalidation): boolean =>
 export const announces = (note: Invalidation, deletion: Invalidation): boolean =>
   includes(note, deletion) && generationOfEpoch(note.endEpoch) === generationOfEpoch(deletion.endEpoch);
 
-/** Returns the notes that the deletion of a page of objects needs, and the older ones that they replace. */
+/** An object may end above the start if a loss has removed its last records. Its deletion needs a note too. */
+export const partsBelow = (start: number, objects: readonly EpochRange[]): EpochRange[] =>
+  objects
+    .filter(({ baseOffset }) => baseOffset < start)
+    .map((object) => ({ ...object, endOffset: Math.min(start, object.endOffset) }));
+
+/** Returns the notes that the deletion of objects needs, and the older ones that they replace. */
 export function notesOfDeletion<Note extends Invalidation>(
   objects: readonly EpochRange[],
   known: readonly Note[],
 ): NoteChanges<Note> {
   const byGeneration = Map.groupBy(objects, ({ leaderEpoch }) => generationOfEpoch(leaderEpoch));
   const needed = Array.from(byGeneration.values(), (same) => {
-    const epoch = Math.max(...same.map(({ leaderEpoch }) => leaderEpoch));
-    const note = deletionNote(epoch, Math.max(...same.map(({ endOffset }) => endOffset)));
+    const epoch = same.reduce((highest, { leaderEpoch }) => Math.max(highest, leaderEpoch), 0);
+    const end = same.reduce((highest, { endOffset }) => Math.max(highest, endOffset), 0);
+    const note = deletionNote(epoch, end);
     return known.find((one) => announces(one, note)) ?? note;
   });
   const isReplaced = (note: Note): boolean =>
