@@ -79,7 +79,9 @@ for (const [what, later] of [
       [3, 3, 0],
     ]);
     // Replayed batches must go into this segment, so that the next start finds them even after a kill.
-    opened.segments.at(-1)!.append([batchAt(3)], [{ length, lastOffset: 3, maxTimestamp: 1 }], 4096);
+    opened.segments
+      .at(-1)!
+      .append([batchAt(3)], [{ length, lastOffset: 3, maxTimestamp: 1, followsGap: false }], 4096);
     assert.deepEqual(rangesOf(await open(disk, point)), [
       [0, 3, 3 * length],
       [3, 4, length],
