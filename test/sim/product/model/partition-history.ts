@@ -18,6 +18,7 @@ import {
   isShown,
   isTransactional,
   outcomeOf,
+  storedOffsets,
   type WrittenRecord,
   WrittenRecords,
 } from './written-records.ts';
@@ -84,6 +85,8 @@ export class PartitionHistory {
   beforeRestore: readonly WrittenRecord[] | undefined;
   readonly #watcher: HistoryWatcher;
   readonly #terms = new WeakMap<PartitionLeader, Term>();
+  /** Compaction had removed these before a loss, which may have taken the later records of their keys. */
+  readonly #compacted = new Set<WrittenRecord>();
   /** Each loss and each unclean election begins a new list of records. Oldest first. */
   #branches = [{ firstEpoch: -1, records: this.records }];
 
@@ -130,6 +133,7 @@ export class PartitionHistory {
   /** True if compaction may have removed the record. */
   isRemovable(record: WrittenRecord): boolean {
     if (!this.wasCompacted || isReset(record)) return false;
+    if (this.#compacted.has(record)) return true;
     const { records } = this;
     if (record.value === null || !isShown(record, records)) return true;
     return records.some(
@@ -204,7 +208,7 @@ export class PartitionHistory {
     const isNewest = leaderEpoch > (this.newest?.leader.leaderEpoch ?? -1);
     if (isNewest) {
       this.#releaseRecopied(topic);
-      this.#adopt(leader);
+      this.#adopt(leader, machine);
     }
     // A log that continues after its objects may have all records, but has no state of producers.
     this.hasChanged ||= leader.isUnclean;
@@ -229,8 +233,17 @@ export class PartitionHistory {
     this.returns.push({ leaderEpoch, offset, reopenedOffset: open?.offset ?? offset });
   }
 
+  #noteCompacted(log: PartitionLog, { disk }: SimMachine, end: number): void {
+    const stored = storedOffsets(log, disk);
+    for (const record of this.records.slice(log.localStartOffset, end).flat())
+      if (!stored.has(record.offset) && this.isRemovable(record)) this.#compacted.add(record);
+  }
+
   /** Makes the log of a new leader the history. */
-  #adopt({ stored: { log }, leaderEpoch, isUnclean, highWatermark }: PartitionLeader): void {
+  #adopt(
+    { stored: { log }, leaderEpoch, isUnclean, highWatermark }: PartitionLeader,
+    machine: SimMachine,
+  ): void {
     const missing = this.missingIn(log);
     const needed = missing.filter(
       (one) => !one.isReleased && !one.isLost && !this.#watcher.wasHarmed(this, one),
@@ -253,6 +266,7 @@ export class PartitionHistory {
     const hasLoss = end < formerEnd;
     if (isUnclean) this.#noteReturn(leaderEpoch, Math.min(end, Math.max(this.namedLossFrom, highWatermark)));
     if (hasLoss) this.#keepOutcomes();
+    if (hasLoss && this.wasCompacted) this.#noteCompacted(log, machine, end);
     for (const record of this.records.slice(end)) if (record !== undefined) this.#lose(record);
     // The former leader needs no other replica to commit more, also if this election has lost nothing so far.
     if (hasLoss || isUnclean) {

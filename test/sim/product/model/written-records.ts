@@ -64,6 +64,14 @@ export const recordsIn = ({ header, bytes }: FetchedBatch): KafkaRecord[] => [
 export const valuesIn = (batch: FetchedBatch, from: number): string[] =>
   recordsIn(batch).flatMap(({ offset, value }) => (offset >= from ? (textOf(value) ?? []) : []));
 
+/** The offsets of the records in the local segments. */
+export function storedOffsets(log: PartitionLog, disk: SimDisk): Set<number> {
+  const batches = log.segments
+    .filter(({ size }) => size > 0)
+    .flatMap(({ logPath, size }) => splitBatches(disk.readFile(logPath).slice(0, size), log.name, crc32c));
+  return new Set(batches.flatMap(recordsIn).map(({ offset }) => offset));
+}
+
 export const isTransactional = ({ batch }: WrittenRecord): boolean =>
   !batch.isControl && isTransactionalBatch(batch.bytes, 0);
 
