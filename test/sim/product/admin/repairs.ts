@@ -65,7 +65,7 @@ async function stopAsLastInSync(
 }
 
 const damagePartition: RepairStory = async (fixture, server, history) => {
-  const { name, topicId } = history;
+  const { name, topicId, records } = history;
   await stopAsLastInSync(fixture, server, history);
   const context = contextOf(fixture, server);
   try {
@@ -85,7 +85,9 @@ const damagePartition: RepairStory = async (fixture, server, history) => {
   await invertByte(context, `${folder}/${segment.name}`, segment.bytes - 1);
   const text = await follow(fixture, await planPartitionRepair(context, name));
   history.namedLossFrom = Number(/\| Lost[^|]*: offsets (\d+)/.exec(text)?.[1] ?? Infinity);
-  for (const record of history.records.slice(history.namedLossFrom).flat())
+  // An automatic election may have shortened the history since the broker stopped.
+  const named = [records, history.records].flatMap((list) => list.slice(history.namedLossFrom));
+  for (const record of named)
     if (record.batch.isControl || isOnlyHere(record.value ?? '', topicId)) record.fate ??= 'fault';
   fixture.count('repaired partition');
 };
