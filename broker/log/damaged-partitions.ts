@@ -20,13 +20,15 @@ export interface Damage {
   readonly directory?: string | undefined;
 }
 
-/** No segment has this base offset, so a start scans the whole log. */
+/**
+ * No segment has this base offset, so a start scans the whole log. Set `snapshot` to the offset of the point:
+ * with -1, a truncation would assume that the log has no producers.
+ */
 export const unknownPosition = {
   segment: -1,
   position: 0,
   firstTimestamp: -1,
   epochs: [],
-  snapshot: -1,
 } as const;
 
 export class DamagedPartitions extends Map<string, string> {
@@ -47,7 +49,7 @@ export class DamagedPartitions extends Map<string, string> {
     if (directory !== undefined)
       this.#track({ topic, topicId, partition, hasFolder: true, context: { directory } });
     const walGroup = this.#store.wal.durableGroup;
-    const place = { ...unknownPosition, offset: end, logStartOffset: start, walGroup };
+    const place = { ...unknownPosition, offset: end, snapshot: end, logStartOffset: start, walGroup };
     this.#checkpointer.kept.set(name, { topic, topicId, partition, ...place });
     this.#store.context.logger.error('partition is damaged below its recovery point', {
       partition: name,

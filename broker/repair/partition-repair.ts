@@ -54,6 +54,7 @@ function pointAfter(context: RepairContext, before: RecoveryPoint, log: IntactLo
     partition,
     topicId,
     offset: log.first,
+    snapshot: log.first,
     // The next start scans the whole log, and completes its proofs.
     unprovenEnd: 0,
     logStartOffset: isTiered ? logStartOffset : Math.max(logStartOffset, log.first),

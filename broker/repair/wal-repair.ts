@@ -83,7 +83,16 @@ function withoutWal(context: RepairContext, point: RecoveryPoint, logged?: Logge
   if (cut >= point.offset) return { ...point, logStartOffset };
   const { topic, partition, topicId } = point;
   const epochs = EpochPairs.of(point.epochs).below(cut);
-  return { ...unknownPosition, topic, partition, topicId, offset: cut, logStartOffset, epochs };
+  return {
+    ...unknownPosition,
+    topic,
+    partition,
+    topicId,
+    offset: cut,
+    snapshot: cut,
+    logStartOffset,
+    epochs,
+  };
 }
 
 /** Rejects with DiskError. */

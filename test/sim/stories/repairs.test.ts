@@ -111,6 +111,34 @@ repairStory('a repaired partition still hides its aborted records', ['alone'], a
 });
 
 repairStory(
+  'a repaired follower keeps an open transaction when it truncates',
+  ['in a cluster'],
+  async (fixture) => {
+    const { cluster } = fixture;
+    await create(fixture, [1, 2]);
+    await new RawProducer(fixture.leaderOf(), 'payments').findCoordinator();
+    const producer = new RawProducer(fixture.leaderOf('__transaction_state'), 'payments');
+    const identity = await producer.init();
+    await producer.add(identity, { [orders]: [0] });
+    await new RawProducer(fixture.leaderOf(), 'payments').produce(
+      identity,
+      { topic: orders, value: 'open' },
+      11,
+    );
+    await cluster.stop(2);
+    await fixture.write('a', 'corrupt');
+    await cluster.stop(1);
+    await fixture.corrupt('/data/orders-0', 'corrupt');
+    await cluster.start([2]);
+    await new Administrator(cluster).elect('unclean');
+    await repairAndStart(fixture, cutOrders);
+    assert.equal(cluster.log(1).truncations, 1);
+    const open = Array.from(cluster.log(1).producers.entries(), (entry) => entry.currentTxnFirstOffset);
+    assert.deepEqual(open, [0]);
+  },
+);
+
+repairStory(
   'a repair finds a base offset that has moved within a gap',
   ['without a bucket'],
   async (fixture) => {
