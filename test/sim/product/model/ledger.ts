@@ -195,8 +195,8 @@ export class Ledger implements HistoryWatcher {
     return this.#world.timers.nowMs;
   }
 
-  isInBucket({ topicId, index }: PartitionHistory, { epoch, offset }: WrittenRecord): boolean {
-    return this.#bucket.hasRecord(topicId, index, epoch, offset);
+  isInBucket({ topicId, index }: PartitionHistory, record: WrittenRecord, sinceMs?: number): boolean {
+    return this.#bucket.hasRecord(topicId, index, record, sinceMs);
   }
 
   wasHarmed({ topicId, index }: PartitionHistory, { epoch, offset }: WrittenRecord): boolean {

@@ -25,8 +25,8 @@ import {
 
 export interface HistoryWatcher {
   nowMs(): number;
-  /** True if an intact object has the record. */
-  isInBucket(history: PartitionHistory, record: WrittenRecord): boolean;
+  /** True if an intact object has the record, and was there at `sinceMs` already. */
+  isInBucket(history: PartitionHistory, record: WrittenRecord, sinceMs?: number): boolean;
   onCommitted(record: WrittenRecord, history: PartitionHistory, term: Term): void;
   /** True if a fault has ever removed or damaged an object with the record. */
   wasHarmed(history: PartitionHistory, record: WrittenRecord): boolean;
@@ -85,6 +85,8 @@ export class PartitionHistory {
   beforeRestore: readonly WrittenRecord[] | undefined;
   readonly #watcher: HistoryWatcher;
   readonly #terms = new WeakMap<PartitionLeader, Term>();
+  /** By leader epoch, the simulated time at which the first broker has learned of it. */
+  readonly #electedAtMs = new Map<number, number>();
   /** Compaction had removed these before a loss, which may have taken the later records of their keys. */
   readonly #compacted = new Set<WrittenRecord>();
   /** Each loss and each unclean election begins a new list of records. Oldest first. */
@@ -97,7 +99,9 @@ export class PartitionHistory {
   }
 
   /** Call it when a broker has new metadata. */
-  noteTopic({ name, config }: HostedTopic): void {
+  noteTopic({ name, config, image }: HostedTopic): void {
+    const epoch = image.partitions[this.index]?.leaderEpoch ?? -1;
+    if (!this.#electedAtMs.has(epoch)) this.#electedAtMs.set(epoch, this.#watcher.nowMs());
     this.name = `${name}-${this.index}`;
     this.names.add(this.name);
     this.wasCompacted ||= config.cleanupPolicy.includes('compact');
@@ -126,6 +130,7 @@ export class PartitionHistory {
       if (record !== undefined && promised[record.offset] !== record) this.#lose(record);
     this.records = promised.slice();
     this.#branches = [{ firstEpoch: -1, records: this.records }];
+    this.#electedAtMs.clear();
     this.newest = undefined;
     this.hasChanged = true;
   }
@@ -254,7 +259,9 @@ export class PartitionHistory {
       throw new Violation(
         `${occasion} loses offset ${unnamed.offset} of ${this.name}, and no command has named that`,
       );
-    const saved = needed.find((record) => this.#watcher.isInBucket(this, record));
+    // An upload may arrive after the election. The account then asks for its records among the kept ones.
+    const electedAtMs = this.#electedAtMs.get(leaderEpoch);
+    const saved = needed.find((record) => this.#watcher.isInBucket(this, record, electedAtMs));
     if (saved !== undefined && this.beforeRestore === undefined)
       throw new Violation(
         `an election loses offset ${saved.offset} of ${this.name}, although the bucket has it`,

@@ -11,6 +11,7 @@ import type { Prng } from '../../../../common/base/prng.ts';
 import type { SimBucket } from '../../world/sim-bucket.ts';
 import type { SimWorld } from '../../world/sim-world.ts';
 import { decodePoint } from '../../world/plain-point.ts';
+import type { WrittenRecord } from './written-records.ts';
 
 export interface PlacedObject extends RemoteObject {
   readonly topicId: TopicId;
@@ -49,6 +50,8 @@ export class WatchedBucket {
   readonly #prng: Prng;
   /** By partition and key, each object with records that a broker has ever sent. */
   readonly #sent = new Map<string, Map<string, PlacedObject>>();
+  /** By key, the simulated time since which the bucket has the present content of an object. */
+  readonly #arrivedAtMs = new Map<string, number>();
   readonly #everHarmed: PlacedObject[] = [];
   readonly #crcs = new WeakMap<Uint8Array, number>();
 
@@ -59,7 +62,7 @@ export class WatchedBucket {
     this.server.ignoresChecksums = this.#prng.chance(0.5);
     this.server.onRequest = (operation, key) => {
       try {
-        if (operation === 'put') this.#beforePut(key);
+        if (operation === 'put') this.#beforePut(key, world.timers.nowMs);
         if (operation === 'delete') this.#beforeDelete(key);
       } catch (error) {
         world.fail(error);
@@ -85,9 +88,20 @@ export class WatchedBucket {
     return this.#existing(this.#sent.get(`${topicId}/${index}`));
   }
 
-  hasRecord(topicId: TopicId, index: number, epoch: number, offset: number): boolean {
+  /** Objects that have arrived after `sinceMs` do not count. */
+  hasRecord(
+    topicId: TopicId,
+    index: number,
+    { epoch, offset }: Pick<WrittenRecord, 'epoch' | 'offset'>,
+    sinceMs: number = Infinity,
+  ): boolean {
     for (const object of this.#sent.get(`${topicId}/${index}`)?.values() ?? [])
-      if (hasOffset(object, epoch, offset) && this.#isIntact(object)) return true;
+      if (
+        hasOffset(object, epoch, offset) &&
+        this.#isIntact(object) &&
+        (this.#arrivedAtMs.get(object.key) ?? 0) <= sinceMs
+      )
+        return true;
     return false;
   }
 
@@ -142,11 +156,12 @@ export class WatchedBucket {
     return this.#crcs.get(bytes) === crc;
   }
 
-  #beforePut(key: string): void {
+  #beforePut(key: string, nowMs: number): void {
     const point = pointAt(key);
     if (point !== undefined) this.onPoint(point);
     const object = objectAt(key);
     if (object === undefined) return;
+    if (!this.#isIntact(object)) this.#arrivedAtMs.set(key, nowMs);
     const partition = `${object.topicId}/${object.index}`;
     this.#sent.set(
       partition,
