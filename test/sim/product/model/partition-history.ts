@@ -238,6 +238,13 @@ export class PartitionHistory {
     this.returns.push({ leaderEpoch, offset, reopenedOffset: open?.offset ?? offset });
   }
 
+  /** True if the disk has a record whose object a fault has taken. The bucket then cannot replace that log. */
+  #hasHarmedRecord(log: PartitionLog): boolean {
+    return this.records
+      .slice(log.localStartOffset, log.logEndOffset)
+      .some((one) => this.written.in(log, one.offset) === one && this.#watcher.wasHarmed(this, one));
+  }
+
   #noteCompacted(log: PartitionLog, { disk }: SimMachine, end: number): void {
     const stored = storedOffsets(log, disk);
     for (const record of this.records.slice(log.localStartOffset, end).flat())
@@ -262,7 +269,7 @@ export class PartitionHistory {
     // An upload may arrive after the election. The account then asks for its records among the kept ones.
     const electedAtMs = this.#electedAtMs.get(leaderEpoch);
     const saved = needed.find((record) => this.#watcher.isInBucket(this, record, electedAtMs));
-    if (saved !== undefined && this.beforeRestore === undefined)
+    if (saved !== undefined && this.beforeRestore === undefined && !this.#hasHarmedRecord(log))
       throw new Violation(
         `an election loses offset ${saved.offset} of ${this.name}, although the bucket has it`,
       );
