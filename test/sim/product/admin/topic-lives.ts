@@ -71,7 +71,7 @@ export function spareName(fixture: Fixture, id: string): string {
 
 async function undelete({ fixture, cluster }: Desk, id: TopicId, name: string): Promise<void> {
   await insist(fixture, `undelete ${name}`, async () => {
-    if (fixture.topics.length === 0) return false;
+    if (fixture.brokers.length === 0) return false;
     if (stored(fixture, id) === undefined && !fixture.ledger.isPurged(id))
       throw new Violation(`the deleted topic ${name} is gone before its deadline`);
     if (stored(fixture, id) === undefined) return true;
@@ -86,7 +86,7 @@ async function purge({ fixture, cluster }: Desk, id: TopicId): Promise<void> {
   fixture.ledger.purgedTopics.add(id);
   await insist(fixture, 'purge a topic', async () => {
     await attempted(purgeTopic(cluster, id));
-    return fixture.topics.length > 0 && stored(fixture, id) === undefined;
+    return fixture.brokers.length > 0 && stored(fixture, id) === undefined;
   });
   fixture.count('purge');
 }
@@ -136,7 +136,7 @@ export async function deleteTopic(desk: Desk, name: string): Promise<TopicId | u
   const attempts = await insist(fixture, `delete ${name}`, async () => {
     const [result] = await deleteTopics(cluster, [name]);
     return (
-      result!.error === undefined || (fixture.topics.length > 0 && fixture.topicNamed(name) === undefined)
+      result!.error === undefined || (fixture.brokers.length > 0 && fixture.topicNamed(name) === undefined)
     );
   });
   if (attempts > 1) await fixture.world.sleep(requestLifeMs);
