@@ -102,6 +102,8 @@ export async function tidyUp(desk: Desk): Promise<void> {
   });
   for (const { name, topicId } of deleted) {
     const id = topicId as TopicId;
+    // Without a serving broker, each name would look free.
+    if (fixture.brokers.length === 0) await fixture.untilAgreed();
     if (mayPurgeEarly(fixture)) fixture.ledger.purgedTopics.add(id);
     if (fixture.topicNamed(name) === undefined && fixture.prng.chance(0.7)) await undelete(desk, id, name);
     else if (fixture.prng.chance(0.3)) await undelete(desk, id, spareName(fixture, id));
