@@ -137,6 +137,7 @@ export class Checkpointer {
   adopt(stored: StoredPartition, point: RecoveryPoint): void {
     stored.synced = { point, truncations: 0, lastTruncation: 0, segmentChanges: undefined };
     stored.hadNoProducers = point.snapshot < 0;
+    stored.log.producers.mayHaveExpired = !stored.hadNoProducers;
     stored.syncedOffset = point.segment;
     onDurable(stored, stored.synced);
   }
@@ -144,7 +145,7 @@ export class Checkpointer {
   async #tendSnapshots({ stored: { log }, before, after }: LogChange): Promise<void> {
     const { budget } = this.#store.context;
     const margin = Math.min(reserveMarginBytes, log.segments[0]!.size / 16);
-    if (log.producers.size > 0) this.#reserve.want(margin + bytesPerProducer * log.producers.size);
+    if (log.producers.isInUse) this.#reserve.want(margin + bytesPerProducer * log.producers.size);
     // The snapshot of an earlier process may be torn.
     if (after.segmentChanges === undefined) return;
     const isSameList = before?.segmentChanges === after.segmentChanges;

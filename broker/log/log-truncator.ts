@@ -91,7 +91,7 @@ export class LogTruncator {
         place,
       );
       // A checkpoint must not store a state that is half rebuilt.
-      if (log.producers.size > 0 && !log.closed) await this.#rebuildProducers(stored);
+      if (log.producers.isInUse && !log.closed) await this.#rebuildProducers(stored);
       // A recovery trusts all snapshots up to the log start, so a removed one must not return after the start has moved.
       if (!log.closed) await store.context.disk.syncDirectory(log.directory);
     });

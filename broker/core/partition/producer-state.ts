@@ -130,6 +130,13 @@ export class ProducerState {
   /** Of the last batch. Snapshots do not have it, so all their batches count as those of an earlier epoch. */
   #leaderEpoch: number | undefined;
   #leaderEpochStart = 0;
+  /** The log may have batches of producers that this state lacks. */
+  mayHaveExpired = false;
+
+  /** True also after all producers have expired: a truncation can open one of their transactions again. */
+  get isInUse(): boolean {
+    return this.#entries.size > 0 || this.mayHaveExpired;
+  }
 
   get size(): number {
     return this.#entries.size;
@@ -324,6 +331,7 @@ export class ProducerState {
       if (since === undefined) this.idleSince.set(entry, now);
       if (entry.currentTxnFirstOffset >= 0 || now - (since ?? now) < idleMs) continue;
       this.#entries.delete(entry.producerId);
+      this.mayHaveExpired = true;
       expired++;
     }
     return expired;

@@ -15,11 +15,11 @@ export const bytesPerProducer = 512;
 
 /**
  * Returns the snapshot for a checkpoint at the present end of the log, and notes the state if that is a new one. A start reads the
- * batches after it: up to `tailBytesMax`, or more with very many producers. Undefined without producers.
+ * batches after it: up to `tailBytesMax`, or more with very many producers. Undefined if it never had any.
  */
 export function planSnapshot(log: PartitionLog, tailBytesMax: number): SnapshotPlace | undefined {
   const { active, producers, snapshots, writtenOffset } = log;
-  if (producers.size === 0) return undefined;
+  if (!producers.isInUse) return undefined;
   const hasRolled = snapshots.notedUpTo(active.baseOffset).at(-1)?.offset === active.baseOffset;
   const isAtBase = hasRolled || snapshots.current?.[0] === active.baseOffset;
   const last = isAtBase ? ([active.baseOffset, 0] as const) : snapshots.current;

@@ -50,6 +50,24 @@ test('a copied batch that ends a transaction changes the state of its producer',
   assert.deepEqual([producers.transactions.firstOpen, producers.get(7)?.coordinatorEpoch], [undefined, 5]);
 });
 
+for (const powerCut of ['none', 'before', 'after'])
+  test(`a truncation opens the transaction of an expired producer again (power cut: ${powerCut})`, async () => {
+    const follower = await Follower.start();
+    const producer = { producerId: 7, producerEpoch: 2, attributes: attribute.transactional };
+    await follower.copy(0, 1, batchOf([record('a')], { ...producer, baseSequence: 0 }));
+    const abort = record(Uint8Array.of(0, 0, 0, 0, 0, 5), { key: Uint8Array.of(0, 0, 0, 0) });
+    const attributes = attribute.transactional | attribute.control;
+    await follower.copy(1, 1, batchOf([abort], { ...producer, attributes }));
+    assert.equal(follower.stored.log.producers.expire(1, 0), 1);
+    await follower.checkpoint();
+    if (powerCut === 'before') await follower.cutPower();
+    await follower.copy(2, 1);
+    await follower.checkpoint();
+    await follower.truncate(1);
+    if (powerCut === 'after') await follower.cutPower();
+    assert.equal(follower.stored.log.producers.transactions.firstOpen, 0);
+  });
+
 test('truncation removes the batch with the offset and all later ones, and restores epochs and producers', async () => {
   const follower = await Follower.start({ segmentBytes: 2500 });
   const of = (baseSequence: number) =>
