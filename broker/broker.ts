@@ -274,12 +274,13 @@ export class Broker {
   }
 
   async #stop(): Promise<void> {
-    const { ports, deadlines } = this.#context;
+    const { ports, deadlines, tasks } = this.#context;
     for (const part of this.#hasStarted ? this.#parts : [])
       if (part.beforeLeaving !== undefined) await part.beforeLeaving();
     await this.#membership.shutDown();
     await this.endpoint.stopAccepting();
     for (const part of this.#parts) part.stop?.();
+    tasks.cancel();
     deadlines.hurry();
     await this.endpoint.close();
     for (const part of this.#parts) if (part.finish !== undefined) await part.finish();
@@ -287,6 +288,8 @@ export class Broker {
     try {
       try {
         await this.cluster.close();
+        // Some tasks wait for the controller until its link is closed.
+        await tasks.stop();
       } finally {
         // Also after a failure of the metadata log: this releases the lock of the folder.
         await this.storage.close(this.#membership.brokerEpoch);

@@ -1,6 +1,7 @@
 // What all parts of a broker share: ports, settings, storage, and the link to the cluster. `openContext` opens them.
 
 import { type BrokerId, brokerId } from '../../common/base/brand.ts';
+import { Tasks } from '../../common/flow/tasks.ts';
 import type { ClusterNode, ElectedNode } from '../cluster/cluster-node.ts';
 import type { LoadedConfig } from '../config.ts';
 import { ConfigCache, type ConfigOwner } from '../core/config/config-cache.ts';
@@ -78,6 +79,8 @@ export interface BrokerContext extends OpenedBroker {
   readonly config: () => BrokerConfig;
   readonly quotas: ClientQuotas;
   readonly conversions: Pick<Conversions, 'up' | 'down'>;
+  /** Each part takes a child. All are cancelled after the `stop` of the parts, and awaited before the logs close. */
+  readonly tasks: Tasks;
   readonly deadlines: RequestDeadlines;
   readonly internalTopics: InternalTopics;
 }
@@ -95,6 +98,7 @@ export function contextOf(opened: OpenedBroker): BrokerContext {
     config,
     quotas: node?.quotas ?? new ClientQuotas(ports.clock, loaded.config),
     conversions: lateConversions(ports),
+    tasks: new Tasks(ports, 'broker'),
     deadlines: new RequestDeadlines(ports.clock, ports.timers),
     internalTopics: new InternalTopics({ ...ports, metadata, controller, config }),
   };
