@@ -28,6 +28,7 @@ import { FirstVoters } from '../host/formation/first-voters.ts';
 import { Formation, type RestoreFounder } from '../host/formation/formation.ts';
 import { HeldMetadata, type MetadataPublisher } from '../host/metadata/metadata-view.ts';
 import type { ClusterLink } from '../host/cluster-link.ts';
+import { NodeHealth } from '../host/node-health.ts';
 import { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
 import { ReadBarrier } from '../host/quorum/read-barrier.ts';
 import { VoterRequests } from '../host/raft/voter-requests.ts';
@@ -113,6 +114,7 @@ export class ClusterNode {
   /** The broker of this node uses them too. */
   readonly quotas: ClientQuotas;
   readonly lineage: LineageGate;
+  readonly health: NodeHealth;
   readonly #options: ClusterNodeOptions;
   readonly #networks: PeerNetworks;
   /** The listeners for other nodes of the quorum. */
@@ -133,6 +135,7 @@ export class ClusterNode {
     this.#options = options;
     this.#networks = networks;
     this.lineage = lineage;
+    this.health = new NodeHealth(options.owner.brokerId);
     this.#formation = formation;
     this.quotas = new ClientQuotas(ports.clock, loaded.config);
     this.incarnationId = ports.random.uuid();

@@ -35,6 +35,7 @@ const otherSettings: ReadonlySet<string> = new Set([
   'controller.quorum.bootstrap.servers',
   'node.id',
   'broker.drain',
+  'broker.demoted',
   'broker.absence',
 ]);
 

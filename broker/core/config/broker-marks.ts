@@ -1,5 +1,5 @@
-// The marks that an administrator or the operator sets on a broker: `broker.drain` and `broker.absence`. They are dynamic configurations of
-// the broker, so that Kafka's tools can read and change them.
+// The marks that an administrator or the operator sets on a broker: `broker.drain`, `broker.demoted` and
+// `broker.absence`. They are dynamic configurations of the broker, so that Kafka's tools can read and change them.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
@@ -13,6 +13,7 @@ import type { TypedConfig } from './config-definition.ts';
 export type Absence = TypedConfig<typeof brokerBalanceConfigDefinitions>['brokerAbsence'];
 
 export const drainConfig = 'broker.drain';
+export const demotedConfig = 'broker.demoted';
 export const absenceConfig = 'broker.absence';
 
 /** Returns the records that delete these marks of a broker, if it has them. */
@@ -37,6 +38,10 @@ const markOf = (
 /** True if the broker must become empty. */
 export const isDraining = (image: Pick<MetadataImage, 'configs'>, id: BrokerId): boolean =>
   markOf(image, id, drainConfig)?.toLowerCase() === 'true';
+
+/** True if an administrator has demoted the broker. */
+export const hasDemotionMark = (image: Pick<MetadataImage, 'configs'>, id: BrokerId): boolean =>
+  markOf(image, id, demotedConfig)?.toLowerCase() === 'true';
 
 /** The reason why a broker is away, if it is. */
 export const absenceOf = (image: Pick<MetadataImage, 'configs'>, id: BrokerId): Absence =>

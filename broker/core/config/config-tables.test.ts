@@ -90,11 +90,13 @@ const throttles = [
 ];
 const balanceConfigs = [
   'broker.drain',
+  'broker.demoted',
   'broker.absence',
   'broker.restarting.grace.ms',
   'broker.gone.grace.ms',
   'quorum.voters.max',
   'auto.replica.rebalance.enable',
+  'caudal.health.enable',
   'caudal.remote.url',
   'caudal.remote.endpoint',
   'caudal.remote.region',

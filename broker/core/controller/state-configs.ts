@@ -3,7 +3,7 @@
 
 import { isOwnerConfig, resetHistoryConfig } from '../../../common/protocol/operator-memory.ts';
 import { barrierConfig, outcomeConfig } from '../../../common/base/order-barrier.ts';
-import { absenceConfig, drainConfig } from '../config/broker-marks.ts';
+import { absenceConfig, demotedConfig, drainConfig } from '../config/broker-marks.ts';
 import { replicatedMark } from '../config/replicated-default.ts';
 import type { ConfigValues } from '../metadata/configs.ts';
 
@@ -13,6 +13,7 @@ const stateConfigs: ReadonlySet<string> = new Set([
   'ssl.client.certificate.ids',
   replicatedMark,
   drainConfig,
+  demotedConfig,
   absenceConfig,
   barrierConfig,
   outcomeConfig,

@@ -27,6 +27,7 @@ export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> 
     'balance',
     'partition',
     'removal',
+    'health',
     'group',
     'txn',
   ].map((name) => `broker/core/${name}`),
@@ -38,6 +39,7 @@ const host = [
   'on-demand.ts',
   'metadata',
   'deadline-clock.ts',
+  'node-health.ts',
   'broker-peers.ts',
   'broker-calls.ts',
   'metadata-log',
@@ -96,7 +98,14 @@ const broker: readonly Layer[] = [
   ),
   ...rows(
     'pure',
-    ['common/base', 'common/protocol', ...metadata, 'broker/core/placement', 'broker/core/removal'],
+    [
+      'common/base',
+      'common/protocol',
+      ...metadata,
+      'broker/core/placement',
+      'broker/core/removal',
+      'broker/core/health',
+    ],
     'broker/core/controller',
   ),
   // The write-ahead log only knows batches and partition ids, not logs and segments.

@@ -1,4 +1,4 @@
-// Broker configurations for the repair of the cluster and for its quorum, which Kafka does not have. The first two describe one
+// Broker configurations for the repair of the cluster and for its quorum, which Kafka does not have. The first three describe one
 // broker, and are set while the cluster runs: `caudal broker drain` and the admin endpoint do this.
 
 export const brokerBalanceConfigDefinitions = [
@@ -10,6 +10,15 @@ export const brokerBalanceConfigDefinitions = [
     scope: 'per-broker',
     documentation:
       'Moves all replicas of this broker to others, and gives it no new ones. The same as caudal broker drain.',
+  },
+  {
+    name: 'broker.demoted',
+    type: 'boolean',
+    default: 'false',
+    importance: 'medium',
+    scope: 'per-broker',
+    documentation:
+      'The broker gives up its leaderships and leaves the in-sync replicas, but keeps copying. It serves again while a partition needs it.',
   },
   {
     name: 'broker.absence',
@@ -59,5 +68,14 @@ export const brokerBalanceConfigDefinitions = [
     scope: 'cluster-wide',
     documentation:
       'Moves replicas away from nearly full disks, to brokers that have clearly fewer than others, and into zones without a replica of their partition. Set it to false if you assign replicas yourself.',
+  },
+  {
+    name: 'caudal.health.enable',
+    type: 'boolean',
+    default: 'true',
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation:
+      'Compares the disks, links and clocks of the brokers. A sick broker loses its leaderships and leaves the in-sync replicas until it is healthy again.',
   },
 ] as const;

@@ -4,7 +4,7 @@
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';
 import { unregisterBrokerRecord } from '../../../../common/protocol/generated/record/unregister-broker-record.ts';
-import { absenceConfig, drainConfig, markDeletions } from '../../config/broker-marks.ts';
+import { absenceConfig, demotedConfig, drainConfig, markDeletions } from '../../config/broker-marks.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
@@ -27,7 +27,7 @@ export function decideBrokerRemoval(
   const changes = new PartitionChanges(view, [
     { type: 'UnregisterBrokerRecord', value },
     // A new broker may get this ID later.
-    ...markDeletions(view.image, brokerId, [drainConfig, absenceConfig]),
+    ...markDeletions(view.image, brokerId, [drainConfig, demotedConfig, absenceConfig]),
   ]);
   changes.adaptReplicasOf(brokerId);
   return { records: changes.records, response: noError };

@@ -1,0 +1,68 @@
+// The verdict that the active controller sends with each answer to a heartbeat. All brokers get the same one.
+
+import type { BrokerId } from '../../../common/base/brand.ts';
+
+/** The position is the code in a heartbeat, so new causes go to the end. */
+export const sicknessCauses = [
+  'stalled-disk',
+  'slow-disk',
+  'unreachable',
+  'cannot-reach',
+  'bad-link',
+  'wrong-clock',
+  'manual',
+] as const;
+export type SicknessCause = (typeof sicknessCauses)[number];
+
+/** The position is the code in a heartbeat. */
+export const findingOutcomes = [
+  'demoted',
+  // Still demoted: the cause is gone, and the broker must stay healthy for some time.
+  'recovering',
+  // Not demoted: a partition would have too few in-sync replicas without this broker.
+  'needed',
+  // Not demoted: a broker of another rack is demoted already.
+  'other-demoted',
+  // A demotion does not cure this cause.
+  'reported',
+] as const;
+export type FindingOutcome = (typeof findingOutcomes)[number];
+
+export interface HealthFinding {
+  readonly broker: BrokerId;
+  readonly cause: SicknessCause;
+  readonly outcome: FindingOutcome;
+  /** Time since it was found. It is no time of day, because clocks may be wrong. */
+  readonly forMs: number;
+  /** The age of the stalled write, the time of a sync, the silence of a link, or how far the clock is ahead. */
+  readonly measuredMs: number;
+  /** For a disk: the time of a sync on the other brokers. Otherwise 0. */
+  readonly usualMs: number;
+  /** The other ends of the failed links. */
+  readonly peers: readonly BrokerId[];
+}
+
+export interface ClockReading {
+  readonly broker: BrokerId;
+  /** Compared with the wall clock of the active controller. */
+  readonly aheadMs: number;
+}
+
+export interface HealthVerdict {
+  readonly findings: readonly HealthFinding[];
+  /** True: a disk is suspected. Each idle broker makes a probe write, so that there is something to compare. */
+  readonly probesDisks: boolean;
+  /** Each link from or to one of these brokers is probed. */
+  readonly probedBrokers: readonly BrokerId[];
+  readonly clocks: readonly ClockReading[];
+}
+
+export const emptyVerdict: HealthVerdict = {
+  findings: [],
+  probesDisks: false,
+  probedBrokers: [],
+  clocks: [],
+};
+
+export const isDemotion = ({ outcome }: Pick<HealthFinding, 'outcome'>): boolean =>
+  outcome === 'demoted' || outcome === 'recovering';
