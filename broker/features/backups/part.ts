@@ -57,14 +57,18 @@ export function backupsPart(
     }),
     onListening() {
       points?.terms.tick();
-      void points?.run();
-      void restores?.run();
+      points?.start();
+      restores?.start();
     },
     onMetadata: () => points?.terms.tick(),
     observe(registry) {
       if (points) observePoints(context, registry);
     },
     ...(lastPoint && { beforeLeaving: () => lastPoint.take() }),
+    stop() {
+      points?.close();
+      restores?.close();
+    },
   };
 }
 
@@ -77,6 +81,7 @@ function pointsOf(
   // A request waits for the earlier ones of its connection, so each purpose has its own.
   const optionsFor = (purpose: string): RestorePointsOptions => ({
     ...context,
+    tasks: context.tasks.child(purpose),
     replicas,
     tiered,
     peers: context.cluster.peers?.(purpose),

@@ -2,6 +2,8 @@
 // and pauses, so that `close` can end all requests and all waits at once.
 
 import { assert } from '../../../common/base/assert.ts';
+import { backoffMs } from '../../../common/base/backoff.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import {
   type ObjectPage,
   type ObjectQuery,
@@ -48,17 +50,26 @@ export class BucketCalls {
   readonly bytes: Record<'upload' | 'download', number> = { upload: 0, download: 0 };
   /** A put that seemed to fail may still create its object. So a leader that sees this count rise lists again later. */
   failedPuts = 0;
-  isClosed = false;
+  /** They are cancelled when the calls are closed. */
+  readonly tasks: Tasks;
   readonly #store: ObjectStore;
   readonly #ports: Pick<BrokerPorts, 'timers' | 'random'>;
   readonly #hooks: BucketHooks | undefined;
-  /** The functions that end the running pauses. */
-  readonly #pauses = new Set<() => void>();
 
-  constructor(store: ObjectStore, ports: Pick<BrokerPorts, 'timers' | 'random'>, hooks?: BucketHooks) {
+  constructor(
+    store: ObjectStore,
+    ports: Pick<BrokerPorts, 'timers' | 'random'>,
+    tasks: Tasks,
+    hooks?: BucketHooks,
+  ) {
     this.#store = store;
     this.#ports = ports;
+    this.tasks = tasks;
     this.#hooks = hooks;
+  }
+
+  get isClosed(): boolean {
+    return this.tasks.isStopped;
   }
 
   /**
@@ -161,26 +172,16 @@ export class BucketCalls {
 
   /** The back-off doubles with each earlier failure, up to `msMax`. Jitter shortens it by up to half. */
   backOffMs(failures: number, msMax = 15_000): number {
-    return Math.min(msMax, backOffMsMin * 2 ** failures) * (1 - this.#ports.random.uint32() / 2 ** 33);
+    return backoffMs(failures, backOffMsMin, msMax) * (1 - this.#ports.random.uint32() / 2 ** 33);
   }
 
   /** Resolves after `ms`, or as soon as `close` is called. */
-  pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      if (this.isClosed) return resolve();
-      const end = (): void => {
-        timer.cancel();
-        this.#pauses.delete(end);
-        resolve();
-      };
-      const timer = this.#ports.timers.after(Math.ceil(ms), end);
-      this.#pauses.add(end);
-    });
+  async pause(ms: number): Promise<void> {
+    await this.tasks.sleep(Math.ceil(ms));
   }
 
   close(): void {
-    this.isClosed = true;
+    this.tasks.cancel();
     this.#store.close();
-    for (const end of this.#pauses) end();
   }
 }

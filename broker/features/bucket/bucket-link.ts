@@ -10,6 +10,7 @@
 // may change them. The restore points in the bucket tell which one (`owner/ownership.ts`). A copy of the data folders
 // even has the same restore points, so terms tell it from its original (`owner/term-keeper.ts`).
 
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { type ObjectStore, ObjectStoreError } from '../../../common/port/object-store.ts';
 import { restoreStateOf } from '../../core/metadata/feature-records/restore-state.ts';
 import { clusterPrefix } from './rules/object-key.ts';
@@ -27,6 +28,7 @@ import { PointStore } from './points/point-store.ts';
 
 export interface BucketLinkOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'random' | 'crc32c' | 'logger'>;
+  readonly tasks: Tasks;
   readonly bucket: ObjectStore;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly clusterId: string;
@@ -62,9 +64,10 @@ export class BucketLink {
 
   constructor(options: BucketLinkOptions) {
     const { ports, bucket, metadata, clusterId, nodeId, heartbeatMs, folder, hasOldController } = options;
+    const tasks = options.tasks.child('bucket');
     this.#options = options;
     this.proof = new FolderProof(folder);
-    this.calls = new BucketCalls(bucket, ports, {
+    this.calls = new BucketCalls(bucket, ports, tasks, {
       beforeChange: (key) => this.#requireOwnership(key),
       onFailure: (error) => this.check.onFailure(error),
     });
@@ -79,9 +82,8 @@ export class BucketLink {
     });
     this.points = this.pointsOf(clusterId);
     this.catalog = new PointCatalog(this.points);
-    // The retries belong to the guarded calls, so that they end when those are closed.
     const retry = <T>(work: () => Promise<T>): Promise<T> => this.calls.retry(pointAttempts, work);
-    const shared = { calls: new BucketCalls(bucket, ports), crc32c: ports.crc32c, clusterId, retry };
+    const shared = { calls: new BucketCalls(bucket, ports, tasks), crc32c: ports.crc32c, clusterId, retry };
     const points = new PointStore({
       ...shared,
       budget: ports.timers.budget,

@@ -9,6 +9,7 @@
 // `docs/internals/object-storage.md` has the invariants.
 
 import type { Uuid } from '../../../common/base/brand.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { ObjectStore } from '../../../common/port/object-store.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { Storage } from '../../host/storage.ts';
@@ -21,6 +22,7 @@ import { RemovedObjects } from './removed-objects.ts';
 
 export interface OpenBucketOptions extends BucketFeatureOptions {
   readonly ports: BrokerPorts;
+  readonly tasks: Tasks;
   readonly bucket: ObjectStore;
   readonly storage: Storage;
   readonly config: () => BrokerConfig;

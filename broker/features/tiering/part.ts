@@ -28,6 +28,7 @@ export async function loadTieringCode({
   return (context, replicas) =>
     new code.TieredStorage({
       ...context,
+      tasks: context.tasks.child('tiering'),
       bucket,
       replicas,
       voterIds: () => context.node?.voterIds() ?? [],

@@ -19,7 +19,6 @@
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
 import type { BrokerId } from '../../../common/base/brand.ts';
-import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { FetchRequestPartition } from '../../../common/protocol/generated/fetch.ts';
 import { isInternalTopic } from '../../core/metadata/topic-name.ts';
 import { hasBucketTag } from '../../core/partition/fetch-tags.ts';
@@ -94,9 +93,8 @@ export class TieredStorage implements Tiering {
   readonly #managers = new Map<PartitionLeader, LeaderObjectManager>();
   /** The time at which a gap in the objects of a partition was first reported. */
   readonly #gapsSince = new WeakMap<LeaderObjectManager, number>();
-  /** The work that a stop of the broker waits for. */
+  /** The work that uses logs. Unlike a task, it also counts if a request begins it during the stop. */
   readonly #running = new Set<Promise<void>>();
-  #timer: TimerHandle | undefined;
   #isDropping = false;
 
   constructor(options: TieredStorageOptions) {
@@ -182,15 +180,14 @@ export class TieredStorage implements Tiering {
    * broker.
    */
   start(): void {
-    this.#timer = this.#options.ports.timers.after(tickMs, () => {
+    this.#options.tasks.repeat(tickMs, () => {
       if (!this.check.isTested) this.check.ask();
       this.#tick();
-      this.start();
+      return tickMs;
     });
   }
 
   stop(): void {
-    this.#timer?.cancel();
     this.calls.close();
     for (const manager of this.#managers.values()) manager.tick();
   }

@@ -8,6 +8,7 @@
 // Points are numbered. In an answer of the controller, `number` is the newest written point, and `asked` is the point
 // that somebody waits for. After a failure `asked` is 0, and `problem` has the reason.
 
+import { type Tasks, timedOut } from '../../../../common/flow/tasks.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../../common/protocol/generated/api-versions.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { TakeRestorePointResponse } from '../../../../common/protocol/generated/take-restore-point.ts';
@@ -27,7 +28,7 @@ export interface LastPointOptions {
   readonly isActiveController: () => boolean;
   /** Returns the reason why no point can be written to the bucket now, or undefined. */
   readonly bucketProblem: () => string | undefined;
-  readonly pause: (ms: number) => Promise<void>;
+  readonly tasks: Tasks;
   readonly waitMs: number;
 }
 
@@ -49,19 +50,16 @@ export class LastPoint {
     this.#options = options;
   }
 
-  /**
-   * Keeps the connections between each broker and the active controller open, in both directions. Resolves when
-   * `isClosed` is true.
-   */
-  async keepConnections(isClosed: () => boolean): Promise<void> {
-    const { brokerId, metadata, brokers, isActiveController, pause } = this.#options;
-    while (!isClosed()) {
+  /** Keeps the connections between each broker and the active controller open, in both directions. */
+  keepConnections(): void {
+    const { brokerId, metadata, brokers, isActiveController, tasks } = this.#options;
+    tasks.repeat(0, async () => {
       const others = [...metadata.image().brokers.keys()].filter((id) => id !== brokerId);
       if (isActiveController())
         await Promise.all(others.map((id) => brokers.askOther(id, apiVersionsApi, keepAlive)));
       else await this.#ask(false);
-      await pause(keepAliveMs);
-    }
+      return keepAliveMs;
+    });
   }
 
   /** Resolves when the point is written, when it has failed, or after `waitMs`. */
@@ -77,7 +75,7 @@ export class LastPoint {
   }
 
   async #askAndWait(): Promise<LastPointOutcome> {
-    const { ports, metadata, pause, waitMs } = this.#options;
+    const { ports, metadata, tasks, waitMs } = this.#options;
     const end = ports.clock.monotonic() + waitMs;
     // `wanted` is the number of the point that this broker has asked for. Once it is known, the loop only polls.
     let wanted: number | undefined;
@@ -89,9 +87,8 @@ export class LastPoint {
       wanted ??= answer?.asked;
       const isWritten = wanted !== undefined && (answer ?? restoreStateOf(metadata.image())).number >= wanted;
       const isPending = answer !== undefined && answer.asked > answer.number;
-      if (!isPending || ports.clock.monotonic() >= end)
+      if (!isPending || ports.clock.monotonic() >= end || !(await tasks.sleep(pollMs)))
         return isWritten ? { kind: 'written' } : { kind: 'failed', reason: reasonOf(answer) };
-      await pause(pollMs);
     }
   }
 
@@ -99,8 +96,8 @@ export class LastPoint {
    * Asks for a point, or with `asks` false only reads the state. Resolves to undefined if no controller accepts the
    * request in time.
    */
-  #ask(asks: boolean, limitMs: number = answerMsMax): Promise<TakeRestorePointResponse | undefined> {
-    const { controller, pause } = this.#options;
+  async #ask(asks: boolean, limitMs: number = answerMsMax): Promise<TakeRestorePointResponse | undefined> {
+    const { controller, tasks } = this.#options;
     const answer = controller.propose('takeRestorePoint', { asks, adoptsBucket: false }).then(
       (response) => (response.errorCode === errorCode.NONE ? response : undefined),
       (error: unknown) => {
@@ -108,7 +105,8 @@ export class LastPoint {
         return undefined;
       },
     );
-    return Promise.race([answer, pause(Math.max(limitMs, pollMs)).then(() => undefined)]);
+    const result = await tasks.withTimeout(answer, Math.ceil(Math.max(limitMs, pollMs)));
+    return result === timedOut ? undefined : result;
   }
 }
 

@@ -102,43 +102,47 @@ export class RestorePoints {
     });
     const waitMs = options.config().caudalRemoteStopWaitMs;
     const bucketProblem = (): string | undefined => (check.problem ?? ownership.problem)?.message;
-    const pause = (ms: number): Promise<void> => calls.pause(ms);
     this.lastPoint =
-      waitMs > 0
-        ? new LastPoint({ ...options, brokers: this.#brokers, bucketProblem, pause, waitMs })
-        : undefined;
+      waitMs > 0 ? new LastPoint({ ...options, brokers: this.#brokers, bucketProblem, waitMs }) : undefined;
   }
 
-  /** Resolves when the calls to the bucket are closed. */
-  async run(): Promise<void> {
+  start(): void {
     // `check` tests the bucket with a small object. `isTested` is true once its first test has ended, even with a
     // failure.
-    const { ports, tiered, storage, metadata, config, isActiveController } = this.#options;
+    const { ports, tasks, tiered, storage, metadata, config, isActiveController } = this.#options;
     const { knowsController, hasOldController } = this.#options;
-    const { calls, check, ownership } = tiered.bucket.link;
+    const { calls, check } = tiered.bucket.link;
     // Without a restore point, no restore can take the bucket.
     const hasPoints = (): boolean => restoreStateOf(metadata.image()).begun > 0;
     // The active controller writes the heartbeats for all nodes. Another node writes them if it knows no controller, or one of a release
     // without heartbeats, because its broker may still serve.
-    const stopHeartbeats = startHeartbeats(
+    startHeartbeats(
       { ports, calls, clusterId: storage.identity.clusterId, intervalMs: config().caudalRemoteHeartbeatMs },
       () => hasPoints() && (isActiveController() || !knowsController() || hasOldController()),
     );
-    void this.lastPoint?.keepConnections(() => calls.isClosed);
-    while (!calls.isClosed) {
-      await calls.pause(check.isTested ? tickMs : firstTicksMs);
-      if (!check.isTested || calls.isClosed) continue;
-      this.#driver.tick();
-      if (check.problem === undefined) this.otherClusters.tick();
-      // Usually a put or a delete triggers the check. But a broker that is not known to own the objects attempts
-      // neither, so the check is repeated here.
-      if (check.problem === undefined && !ownership.mayChange) await this.#refreshOwnership();
-      // So an idle cluster notices a takeover within 30 s, and answers a copy of itself.
-      if (check.problem === undefined && tiered.bucket.feature.isRaised && isActiveController())
-        void this.#refreshOwnership(checkPeriods);
-      this.terms.tick();
-    }
-    stopHeartbeats();
+    this.lastPoint?.keepConnections();
+    const waitMs = (): number => (check.isTested ? tickMs : firstTicksMs);
+    tasks.repeat(waitMs(), async () => {
+      if (check.isTested) await this.#tick();
+      return waitMs();
+    });
+  }
+
+  async #tick(): Promise<void> {
+    const { tasks, tiered, isActiveController } = this.#options;
+    const { check, ownership } = tiered.bucket.link;
+    this.#driver.tick();
+    if (check.problem === undefined) this.otherClusters.tick();
+    // Usually a put or a delete triggers the check. But a broker that is not known to own the objects attempts
+    // neither, so the check is repeated here.
+    if (check.problem === undefined && !ownership.mayChange) await this.#refreshOwnership();
+    // So an idle cluster notices a takeover within 30 s, and answers a copy of itself.
+    if (check.problem === undefined && tiered.bucket.feature.isRaised && isActiveController())
+      tasks.run(() => this.#refreshOwnership(checkPeriods));
+    this.terms.tick();
+  }
+
+  close(): void {
     this.#brokers.close();
   }
 

@@ -58,10 +58,8 @@ export class SaveJobs {
     }
     const jobs = this.#jobs;
     const asked = partitions.map((one) => jobs.get(partitionKey(one)) ?? this.#start(pointId, one));
-    await Promise.race([
-      Promise.all(asked.map(({ ended }) => ended)),
-      this.#context.tiered.calls.pause(answerMsMax),
-    ]);
+    const allEnded = Promise.all(asked.map(({ ended }) => ended));
+    await this.#context.tiered.calls.tasks.withTimeout(allEnded, answerMsMax);
     const results: SavePartitionsResponsePartition[] = [];
     let bytes = 0;
     for (const { result } of asked) {

@@ -1,5 +1,6 @@
 // The state that all steps of a restore share: the calls to the bucket, their retries, and the report of progress.
 
+import { Tasks } from '../../../../common/flow/tasks.ts';
 import { type ObjectStore, ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { BucketCalls } from '../../bucket/bucket-calls.ts';
@@ -56,7 +57,7 @@ export class RestoreRun {
     progress: RunProgress,
   ) {
     this.ports = ports;
-    this.calls = new BucketCalls(bucket, ports);
+    this.calls = new BucketCalls(bucket, ports, new Tasks(ports, 'restore'));
     this.#patienceMs = patienceMs;
     this.#progress = progress;
     progress.calls.push(this.calls);
@@ -84,14 +85,13 @@ export class RestoreRun {
     const run = new RestoreRun(options, bucket, shared);
     const progress = (): string =>
       `${run.step()}${shared.problem === undefined ? '' : `; the bucket fails: ${shared.problem}`}`;
-    const report = (): void => {
-      if (run.#isHeld) return;
+    const reports = new Tasks(ports, 'restore-reports');
+    reports.repeat(reportMs, () => {
+      if (run.#isHeld) return Infinity;
       ports.logger.info('the restore goes on', { progress: progress() });
-      timer = ports.timers.after(reportMs, report);
-    };
-    let timer = ports.timers.after(reportMs, report);
-    let isRunning = true;
-    void ending?.then(() => (isRunning ? shared.calls.forEach((calls) => calls.close()) : undefined));
+      return reportMs;
+    });
+    void ending?.then(() => (reports.isStopped ? undefined : shared.calls.forEach((calls) => calls.close())));
     onProgress?.(progress);
     try {
       return await work(run);
@@ -100,8 +100,7 @@ export class RestoreRun {
       if (run.calls.isClosed) throw stopped();
       throw new RestoreError(`the restore cannot use the bucket (${error.code}): ${error.message}`);
     } finally {
-      isRunning = false;
-      timer.cancel();
+      reports.cancel();
       onProgress?.(undefined);
     }
   }

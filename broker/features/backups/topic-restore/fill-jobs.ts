@@ -67,7 +67,7 @@ export class FillJobs {
         };
         return { leader, job: this.#jobOf({ topic, leader, offsets, origin }) };
       });
-    await Promise.race([Promise.all(led.map(({ job }) => job.ended)), tiered.calls.pause(answerMsMax)]);
+    await tiered.calls.tasks.withTimeout(Promise.all(led.map(({ job }) => job.ended)), answerMsMax);
     const partitions = led.map(({ leader, job: { state, problem } }) => ({
       index: leader.partition,
       leaderEpoch: leader.leaderEpoch,

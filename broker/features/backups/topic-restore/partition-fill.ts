@@ -6,6 +6,7 @@
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
+import { timedOut } from '../../../../common/flow/tasks.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import {
   batchBaseOffset,
@@ -160,11 +161,11 @@ export class PartitionFill {
     this.#requireLeader();
     const acknowledged = committed(leader, this.#next as Offset);
     for (;;) {
-      // The pause lets the loop notice a stop of the broker while the acknowledgement is pending.
-      const code = await Promise.race([acknowledged, tiered.calls.pause(10 * pollMs)]);
+      // The timeout lets the loop notice a stop of the broker while the acknowledgement is pending.
+      const code = await tiered.calls.tasks.withTimeout(acknowledged, 10 * pollMs);
       this.#requireLeader();
       if (code === errorCode.NONE) break;
-      if (code !== undefined) throw new FillInterrupted(`its records were not committed: ${errorName(code)}`);
+      if (code !== timedOut) throw new FillInterrupted(`its records were not committed: ${errorName(code)}`);
     }
     if (this.#next >= offsets.startOffset)
       await replicas.store.deleteRecordsBefore(

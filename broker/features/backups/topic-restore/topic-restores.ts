@@ -9,6 +9,7 @@
 //
 // The metadata and the ends of the logs are the only state, so a restore survives a change of any leader.
 
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { DecompressionError } from '../../../../common/port/compression.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -34,6 +35,7 @@ const downloadsInFlight = 4;
 
 export class TopicRestores {
   readonly jobs: FillJobs;
+  readonly #tasks: Tasks;
   readonly #bucket: BrokerBucket;
   readonly #brokers: BrokerCalls;
   readonly #driver: TopicRestoreDriver;
@@ -42,6 +44,7 @@ export class TopicRestores {
     const { ports, metadata, controller, replicas, tiered } = options;
     const { calls } = tiered;
     const bucket: BrokerBucket = { ports, calls, store, retry: (work) => calls.retry(attempts, work) };
+    this.#tasks = options.tasks;
     this.#bucket = bucket;
     this.#brokers = new BrokerCalls(options);
     this.jobs = new FillJobs(
@@ -70,13 +73,14 @@ export class TopicRestores {
     }
   }
 
-  /** Resolves when the calls to the bucket are closed. */
-  async run(): Promise<void> {
-    const { calls } = this.#bucket;
-    while (!calls.isClosed) {
-      await calls.pause(tickMs);
+  start(): void {
+    this.#tasks.repeat(tickMs, () => {
       this.#driver.tick();
-    }
+      return tickMs;
+    });
+  }
+
+  close(): void {
     this.#brokers.close();
   }
 }

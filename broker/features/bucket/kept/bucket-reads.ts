@@ -3,7 +3,8 @@
 //
 // An *entry* is a range of kept records of one partition and leader epoch (`../rules/invalid-entries.ts`).
 
-import type { TimerHandle, Timers } from '../../../../common/port/timers.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
+import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type { ReadKeptRecordsRequest } from '../../../../common/protocol/generated/read-kept-records.ts';
 import { keptOutcomes } from '../../../../common/protocol/kept/kept-outcome.ts';
 import { batchLastOffset } from '../../../../common/protocol/record-batch.ts';
@@ -25,13 +26,12 @@ const keyOf = ({ topic, topicId, partitionIndex, id }: ReadKeptRecordsRequest, o
   JSON.stringify([topic, topicId, partitionIndex, id, offset]);
 
 export class BucketReads {
-  readonly #timers: Timers;
+  readonly #tasks: Tasks;
   /** By the request that continues them, oldest first. */
   readonly #paused = new Map<string, { readonly read: BucketRead; readonly timer: TimerHandle }>();
-  #isClosed = false;
 
-  constructor(timers: Timers) {
-    this.#timers = timers;
+  constructor(tasks: Tasks) {
+    this.#tasks = tasks;
   }
 
   /** `begin` resolves to undefined if there is no such entry. Rejects with ObjectStoreError. */
@@ -62,7 +62,7 @@ export class BucketReads {
       page.nextOffset = batchLastOffset(part.bytes, 0) + 1;
       bytes += part.bytes.length;
     }
-    if (!this.#isClosed && page.nextOffset < read.endOffset)
+    if (!this.#tasks.isStopped && page.nextOffset < read.endOffset)
       this.#pause(keyOf(request, page.nextOffset), read);
     return page;
   }
@@ -77,7 +77,7 @@ export class BucketReads {
   #pause(key: string, read: BucketRead): void {
     this.#take(key);
     if (this.#paused.size >= pausedMax) this.#take(this.#paused.keys().next().value!);
-    this.#paused.set(key, { read, timer: this.#timers.after(pauseMsMax, () => void this.#take(key)) });
+    this.#paused.set(key, { read, timer: this.#tasks.after(pauseMsMax, () => void this.#take(key)) });
   }
 
   clear(): void {
@@ -85,7 +85,7 @@ export class BucketReads {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#tasks.cancel();
     this.clear();
   }
 }

@@ -49,7 +49,7 @@ export class KeptInBucket implements SharedKeptPlace {
       invalidationStore,
       pointStore: link.pointsOf(clusterId, attempts),
     };
-    this.#reads = new BucketReads(ports.timers);
+    this.#reads = new BucketReads(calls.tasks.child('kept-reads'));
   }
 
   get ownerProblem(): string | undefined {

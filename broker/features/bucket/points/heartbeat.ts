@@ -16,7 +16,7 @@ import type { BucketCalls } from '../bucket-calls.ts';
 import type { PointStore } from './point-store.ts';
 
 export interface HeartbeatOptions {
-  readonly ports: Pick<BrokerPorts, 'random' | 'crc32c' | 'clock' | 'timers' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'random' | 'crc32c' | 'clock' | 'logger'>;
   readonly calls: BucketCalls;
   readonly clusterId: string;
   readonly intervalMs: number;
@@ -40,7 +40,10 @@ function put({ ports, calls, intervalMs }: HeartbeatOptions, key: string, gap: n
   return calls.put(key, [bytes], ports.crc32c(bytes, 0, heartbeatBytes));
 }
 
-/** Writes a heartbeat in each interval in which `isDue` is true, until the returned function is called. A slow put delays no later one. */
+/**
+ * Writes a heartbeat in each interval in which `isDue` is true, until the calls are closed or the returned
+ * function is called. A slow put delays no later one.
+ */
 export function startHeartbeats(options: HeartbeatOptions, isDue: () => boolean = () => true): () => void {
   const { ports, calls, intervalMs } = options;
   const fixedKey = heartbeatKey(options.clusterId);
@@ -77,14 +80,14 @@ export function startHeartbeats(options: HeartbeatOptions, isDue: () => boolean 
       if (kind === 'fixed' && failuresInRow.fixed > 1) await write('rotating');
     }
   };
-  const beat = (): void => {
-    if (calls.isClosed) return;
+  const tasks = calls.tasks.child('heartbeats');
+  tasks.repeat(0, () => {
     beats = isDue() ? beats + 1 : 0;
-    if (beats > 0) void write(beats === 1 || beats === lastFixed.beat + lastFixed.gap ? 'fixed' : 'rotating');
-    timer = ports.timers.after(intervalMs, beat);
-  };
-  let timer = ports.timers.after(0, beat);
-  return () => timer.cancel();
+    const kind = beats === 1 || beats === lastFixed.beat + lastFixed.gap ? 'fixed' : 'rotating';
+    if (beats > 0) tasks.run(() => write(kind));
+    return intervalMs;
+  });
+  return () => tasks.cancel();
 }
 
 /** Resolves to undefined if the key has no intact one. Rejects with ObjectStoreError. */

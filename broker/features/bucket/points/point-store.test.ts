@@ -19,7 +19,7 @@ function download(arrivals: number[]): Promise<number | undefined> {
   };
   const store = new PointStore({
     // Without retries, the calls need neither timers nor random numbers.
-    calls: new BucketCalls(bucket as ObjectStore, {} as never),
+    calls: new BucketCalls(bucket as ObjectStore, {} as never, {} as never),
     crc32c,
     budget: {} as never,
     random: {} as never,
