@@ -34,6 +34,7 @@ import { ReadBarrier } from '../host/quorum/read-barrier.ts';
 import { VoterRequests } from '../host/raft/voter-requests.ts';
 import { VoterUpkeep } from '../host/raft/voter-upkeep.ts';
 import { Replication } from '../host/replication/replication.ts';
+import { Tasks } from '../../common/flow/tasks.ts';
 import type { FolderPlace } from '../../common/port/disk.ts';
 import { connectionLimits } from '../../common/peer/limits.ts';
 import { isNewLogDir, type LogDirIdentity } from '../log/files/log-dir.ts';
@@ -99,6 +100,7 @@ export class StartAbandonedError extends Error {
 }
 
 interface ClusterNodeParts {
+  readonly tasks: Tasks;
   readonly formation: Formation;
   readonly networks: PeerNetworks;
   readonly lineage: LineageGate;
@@ -116,6 +118,8 @@ export class ClusterNode {
   readonly lineage: LineageGate;
   readonly health: NodeHealth;
   readonly #options: ClusterNodeOptions;
+  /** A root of its own, because the node begins before the broker and ends after it. */
+  readonly #tasks: Tasks;
   readonly #networks: PeerNetworks;
   /** The listeners for other nodes of the quorum. */
   readonly endpoint: KafkaEndpoint;
@@ -133,6 +137,7 @@ export class ClusterNode {
     const { formation, networks, lineage, security } = parts;
     const { ports, loaded } = options;
     this.#options = options;
+    this.#tasks = parts.tasks;
     this.#networks = networks;
     this.lineage = lineage;
     this.health = new NodeHealth(options.owner.brokerId);
@@ -184,6 +189,7 @@ export class ClusterNode {
     const hasLeader = (): boolean => node?.quorum?.node.raft.hasLiveLeader === true;
     const lineage = new LineageGate(ports.logger, hasLeader);
     const networks = await peerNetworks(options, security, lineage);
+    const tasks = new Tasks(ports, 'node');
     const formation = new Formation({
       ports: networks.toControllers,
       directory,
@@ -199,7 +205,7 @@ export class ClusterNode {
       restore: options.restore,
       requestTimeoutMs: loaded.config.controllerQuorumRequestTimeoutMs,
     });
-    node = new ClusterNode(options, { formation, networks, lineage, security });
+    node = new ClusterNode(options, { tasks, formation, networks, lineage, security });
     void ending.then(() => formation.stop());
     options.onWait?.(() => formation.problem);
     try {
@@ -227,7 +233,9 @@ export class ClusterNode {
     const quorum = await this.#openQuorum(identity, withoutReserve);
     this.quorum = quorum;
     const { node, publisher } = quorum;
+    const tasks = this.#tasks.child('controller');
     const controller = new ClusterController({
+      tasks,
       ports: this.#networks.toControllers,
       brokerNetwork: this.#networks.toBrokers.network,
       metadata: publisher,
@@ -238,43 +246,40 @@ export class ClusterNode {
       interBrokerListener: cluster.interBrokerListener,
     });
     this.#controller = controller;
-    const registrar = cluster.isController
-      ? new ControllerRegistrar({
-          timers: ports.timers,
-          metadata: publisher,
-          controller,
-          self: node.self,
-          protocolOf: (listener) => protocolOf(loaded.config, listener),
-          incarnationId: this.incarnationId,
-          hasBucket: loaded.config.caudalRemoteUrl !== '',
-          hasSourceFiles: loaded.config.caudalMirrorSourceDir !== '',
-        })
-      : undefined;
+    if (cluster.isController)
+      new ControllerRegistrar({
+        tasks,
+        metadata: publisher,
+        controller,
+        self: node.self,
+        protocolOf: (listener) => protocolOf(loaded.config, listener),
+        incarnationId: this.incarnationId,
+        hasBucket: loaded.config.caudalRemoteUrl !== '',
+        hasSourceFiles: loaded.config.caudalMirrorSourceDir !== '',
+      }).start();
     const configs = new ConfigCache(owner);
     const upkeep = this.#upkeepOf(quorum, configs);
-    const workers = controllerWorkers({ ports: this.#networks.toBrokers, cluster, quorum, configs });
-    const barrier = new ReadBarrier(this.#networks.toControllers, quorum);
+    const workers = controllerWorkers({ ports: this.#networks.toBrokers, tasks, cluster, quorum, configs });
+    const barrier = new ReadBarrier(this.#networks.toControllers, tasks, quorum);
     this.#clusterId = identity.clusterId;
     this.#serve(quorum, controller, { upkeep, clusterId: identity.clusterId });
     await this.#listen();
-    let isClosing = false;
     const close = async (): Promise<void> => {
-      isClosing = true;
-      registrar?.stop();
+      tasks.cancel();
       upkeep.stop();
       for (const part of [...workers, barrier, controller]) part.close();
       await quorum.close();
-      await this.endpoint.close();
+      await this.close();
     };
     this.#options.onWait?.(() => quorum.startProblem);
     let isStarting = true;
     void ending.then(() => (isStarting ? close() : undefined));
     upkeep.start();
     const removedTopics = await quorum.start((isActive) => {
-      if (isActive && !isClosing) this.#options.onElected?.({ ports, loaded, place, configs, quorum });
+      if (isActive && !tasks.isStopped) this.#options.onElected?.({ ports, loaded, place, configs, quorum });
       for (const part of [controller.sessions, ...workers]) {
         // A node can be elected while it closes. Timers that began then would keep the process alive.
-        if (isActive && !isClosing) part.begin();
+        if (isActive && !tasks.isStopped) part.begin();
         else part.end();
       }
     });
@@ -323,9 +328,10 @@ export class ClusterNode {
     const ports = this.#networks.toBrokers;
     const view = new HeldMetadata(publisher);
     const { incarnationId } = this;
-    const shared = { ports, metadata: view, brokerId: owner.brokerId, incarnationId };
+    const shared = { ports, tasks: this.#tasks, metadata: view, brokerId: owner.brokerId, incarnationId };
     const { interBrokerListener: listenerName } = cluster;
     return {
+      tasks: this.#tasks,
       metadata: view,
       controller,
       replication: (own) => new Replication({ ...shared, ...own, controller, listenerName }),
@@ -357,6 +363,7 @@ export class ClusterNode {
     const { config } = loaded;
     return QuorumMetadata.open({
       ports: this.#networks.toControllers,
+      tasks: this.#tasks,
       logDirectory: loaded.dataDirectories[0]!,
       withoutReserve,
       clusterId,
@@ -479,6 +486,7 @@ export class ClusterNode {
 
   /** Call it if the metadata was not opened. */
   async close(): Promise<void> {
+    this.#tasks.cancel();
     await this.endpoint.close();
   }
 }

@@ -1,5 +1,6 @@
 // The workers that run while this node is the active controller. Each has its own connections to the brokers.
 
+import type { Tasks } from '../../common/flow/tasks.ts';
 import { brokerId } from '../../common/base/brand.ts';
 import type { ConfigCache } from '../core/config/config-cache.ts';
 import type { ClusterConfig } from '../core/config/controller-config.ts';
@@ -12,20 +13,21 @@ import type { BrokerPorts } from '../ports.ts';
 
 interface ControllerWorkersOptions {
   readonly ports: BrokerPorts;
+  readonly tasks: Tasks;
   readonly cluster: ClusterConfig;
   readonly quorum: QuorumMetadata;
   readonly configs: ConfigCache;
 }
 
 export function controllerWorkers(options: ControllerWorkersOptions): (ClusterBalancer | LogComparer)[] {
-  const { ports, cluster, quorum, configs } = options;
+  const { ports, tasks, cluster, quorum, configs } = options;
   const { publisher: metadata, answersInQuorum } = quorum;
   const id = brokerId(quorum.node.self.id);
   const peers = (purpose: string): BrokerPeers => {
     const clientId = `controller-${id}-${purpose}`;
     return new BrokerPeers({ ports, metadata, listenerName: cluster.interBrokerListener, clientId });
   };
-  const shared = { ports, metadata, controller: quorum };
+  const shared = { ports, tasks, metadata, controller: quorum };
   const calls = new BrokerCalls({ brokerId: id, metadata, peers: peers('elections') });
   return [
     new ClusterBalancer({

@@ -10,7 +10,7 @@ import type { ReplicaManager } from './replication/replica-manager.ts';
 import { storageLimits as limits } from '../limits.ts';
 import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts';
 import { Housekeeping } from '../log/housekeeping.ts';
-import { sleep, type TimerHandle } from '../../common/port/timers.ts';
+import type { Tasks } from '../../common/flow/tasks.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { BrokerCalls } from './broker-calls.ts';
 import { KeptUpkeep } from './kept-upkeep.ts';
@@ -33,6 +33,7 @@ export type CompactionLimit = (topic: TopicImage, partition: number) => number;
 
 export interface UpkeepOptions {
   readonly ports: BrokerPorts;
+  readonly tasks: Tasks;
   readonly storage: Storage;
   readonly replicas: ReplicaManager;
   readonly retention: RetentionPolicy;
@@ -47,7 +48,7 @@ const checkpointCheckMs = 100;
 /** The same after this time without activity, so that an idle broker seldom wakes the processor. */
 const idleCheckMs = 5_000;
 
-interface Pass {
+interface UpkeepPass {
   readonly name: string;
   readonly intervalMs: () => number;
   readonly run: (waitedMs: number) => Promise<void>;
@@ -58,17 +59,14 @@ export class BackgroundWork {
   readonly cleaner: LogCleaner;
   readonly #kept: KeptUpkeep;
   readonly #options: UpkeepOptions;
-  /** Of the passes that wait for their time. */
-  readonly #timers = new Map<Pass, TimerHandle>();
+  readonly #tasks: Tasks;
   #sinceCheckpointMs = 0;
   #sinceActivityMs = 0;
-  #stopped = false;
-  #running: Promise<void>[] = [];
 
   constructor(options: UpkeepOptions) {
     const { ports, storage, replicas, retention, config } = options;
-    const { timers } = ports;
     this.#options = options;
+    this.#tasks = options.tasks.child('background work');
     this.housekeeping = new Housekeeping(storage.store, storage.checkpointer, {
       checkpointBytes: limits.checkpointBytes,
       walShareMax: limits.walShareMax,
@@ -77,7 +75,7 @@ export class BackgroundWork {
     storage.store.kept.periodMs = () => config().caudalKeptRecordsMs;
     this.#kept = new KeptUpkeep({
       store: storage.store,
-      timers,
+      tasks: this.#tasks,
       hasHolds: () =>
         Iterator.from(replicas.visibleTopics()).some(
           (topic) => topic.config.caudalRetentionKeepFor.length > 0,
@@ -88,8 +86,8 @@ export class BackgroundWork {
       store: storage.store,
       compression: ports.compression,
       settings: () => cleanerSettings(options),
-      budget: timers.budget,
-      pause: (ms) => sleep(timers, ms),
+      budget: ports.timers.budget,
+      pause: (ms) => this.#tasks.sleep(ms),
       checkpoint: () => this.housekeeping.checkpoint(),
       stableOffset: (stored) => cleanableEnd(options, stored),
       otherReplicas: progress,
@@ -99,15 +97,15 @@ export class BackgroundWork {
   start(): void {
     const { config, storage, replicas, retention } = this.#options;
     const intervalMs = (): number => (this.#isIdle ? idleCheckMs : checkpointCheckMs);
-    const checks: readonly Pass[] = [
+    const checks: readonly UpkeepPass[] = [
       { name: 'checkpoint', intervalMs, run: (waitedMs) => this.#checkpoint(waitedMs) },
       { name: 'retention after checkpoints', intervalMs, run: () => this.housekeeping.retainCovered() },
     ];
-    for (const check of checks) this.#schedule(check);
+    const hurries = checks.map((check) => this.#schedule(check));
     storage.store.subscribeToActivity(() => {
       const wasIdle = this.#isIdle;
       this.#sinceActivityMs = 0;
-      if (wasIdle) for (const check of checks) if (this.#timers.has(check)) this.#schedule(check);
+      if (wasIdle) for (const hurry of hurries) hurry();
     });
     this.#schedule({
       name: 'retention',
@@ -146,36 +144,26 @@ export class BackgroundWork {
 
   /** Resolves when the running passes have ended. */
   async stop(): Promise<void> {
-    this.#stopped = true;
     this.cleaner.stop();
     this.housekeeping.stop();
     this.#options.storage.store.deletions.stop();
-    for (const timer of this.#timers.values()) timer.cancel();
-    await Promise.all([...this.#running, this.#kept.stop()]);
+    await this.#tasks.stop();
   }
 
-  #schedule(pass: Pass): void {
-    if (this.#stopped) return;
-    const waitMs = pass.intervalMs();
-    const run = (): void => {
-      this.#timers.delete(pass);
-      const running = pass
-        .run(waitMs)
-        .catch((error: unknown) => {
-          if (error instanceof AssertionError) throw error;
-          this.#options.ports.logger.error('background pass failed', {
-            pass: pass.name,
-            reason: String(error),
-          });
-        })
-        .then(() => {
-          this.#running = this.#running.filter((other) => other !== running);
-          this.#schedule(pass);
-        });
-      this.#running.push(running);
-    };
-    this.#timers.get(pass)?.cancel();
-    this.#timers.set(pass, this.#options.ports.timers.after(waitMs, run));
+  /** Call the returned function when the interval has become shorter. */
+  #schedule({ name, intervalMs, run }: UpkeepPass): () => void {
+    let waitMs = intervalMs();
+    const nextWaitMs = (): number => (waitMs = intervalMs());
+    const loop = this.#tasks.child(name).repeat(waitMs, async () => {
+      try {
+        await run(waitMs);
+      } catch (error) {
+        if (error instanceof AssertionError) throw error;
+        this.#options.ports.logger.error('background pass failed', { pass: name, reason: String(error) });
+      }
+      return nextWaitMs();
+    });
+    return () => loop.wake(nextWaitMs());
   }
 
   async #checkpoint(waitedMs: number): Promise<void> {

@@ -3,6 +3,7 @@
 // A broker without a controller listener is a cluster of its own. Its metadata is committed as soon as it is on the disk, without
 // elections.
 
+import { Tasks } from '../../common/flow/tasks.ts';
 import type { TopicId, Uuid } from '../../common/base/brand.ts';
 import type { ConfigOwner } from '../core/config/config-cache.ts';
 import type { BrokerPorts } from '../ports.ts';
@@ -17,6 +18,8 @@ import type { BrokerPeers } from './broker-peers.ts';
 import type { Replication, ReplicationOptions } from './replication/replication.ts';
 
 export interface ClusterLink {
+  /** For work that outlives the parts of the broker. `close` cancels it. */
+  readonly tasks: Tasks;
   /** Stands still until the broker has opened its logs. */
   readonly metadata: HeldMetadata;
   /** Topics whose deletion is in the log. */
@@ -54,12 +57,17 @@ export async function openOwnMetadata(options: OwnMetadataOptions): Promise<Clus
   const controller = new ControllerHost({ log, publisher, owner, clock: ports.clock, onFatal });
   const view = new HeldMetadata(publisher);
   const { brokerId } = owner;
+  const tasks = new Tasks(ports, 'node');
   return {
+    tasks,
     metadata: view,
     removedTopics: new Set(delta.topics.removedIds),
     controller,
     membership: (addresses) =>
-      new Registration({ ...addresses, ports, metadata: view, controller, brokerId, directoryId }),
-    close: () => controller.close(),
+      new Registration({ ...addresses, ports, tasks, metadata: view, controller, brokerId, directoryId }),
+    close() {
+      tasks.cancel();
+      return controller.close();
+    },
   };
 }

@@ -3,7 +3,7 @@
 
 import type { TopicId } from '../../common/base/brand.ts';
 import { DiskError } from '../../common/port/disk.ts';
-import type { TimerHandle } from '../../common/port/timers.ts';
+import type { Loop, Tasks } from '../../common/flow/tasks.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { deletionOf, oldestFirst } from '../core/metadata/deleted-topics.ts';
 import type { TopicImage } from '../core/metadata/topics.ts';
@@ -13,7 +13,8 @@ import type { MetadataView } from './metadata/metadata-view.ts';
 import type { ReplicaManager } from './replication/replica-manager.ts';
 
 export interface PurgerOptions {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly tasks: Tasks;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly controller: ControllerGate;
   readonly replicas: ReplicaManager;
@@ -58,26 +59,20 @@ async function purge(
 export class DeletedTopicPurger {
   readonly #options: PurgerOptions;
   readonly #isActiveController: () => boolean;
-  #timer: TimerHandle | undefined;
-  #isClosed = false;
+  readonly #checks: Loop;
   /** Monotonic time since which the disk refuses writes, or of the last purge for this reason. */
   #refusesSince: number | undefined;
   purgedForSpace = 0;
 
   constructor(options: PurgerOptions, isActiveController: () => boolean) {
     this.#options = options;
+    this.#checks = options.tasks.repeat(Infinity, () => this.#check());
     this.#isActiveController = isActiveController;
   }
 
   /** Call it when there are deleted topics. The checks end with the last one. */
   watch(): void {
-    if (this.#isClosed) return;
-    this.#timer ??= this.#options.ports.timers.after(checkMs, () => void this.#check());
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#checks.wake(checkMs);
   }
 
   /** The bytes of a deleted topic on this broker. */
@@ -86,10 +81,10 @@ export class DeletedTopicPurger {
     return replicas.reduce((sum, replica) => sum + (replica?.stored.log.size ?? 0), 0);
   }
 
-  async #check(): Promise<void> {
-    const { ports, metadata, controller, replicas } = this.#options;
+  async #check(): Promise<number> {
+    const { ports, tasks, metadata, controller, replicas } = this.#options;
     await replicas.untilApplied();
-    if (this.#isClosed) return;
+    if (tasks.isStopped) return Infinity;
     // The files of a topic that is purged from now on need another check.
     const hasTopics = metadata.image().topics.deleted.size > 0;
     for (const fields of await purge(controller, await this.#inTheWay())) {
@@ -99,15 +94,14 @@ export class DeletedTopicPurger {
         fields,
       );
     }
-    if (!this.#isClosed && this.#isActiveController()) await purgeExpired(this.#options);
-    this.#timer = undefined;
-    if (hasTopics || metadata.image().topics.deleted.size > 0) this.watch();
+    if (!tasks.isStopped && this.#isActiveController()) await purgeExpired(this.#options);
+    return hasTopics || metadata.image().topics.deleted.size > 0 ? checkMs : Infinity;
   }
 
   /** The oldest deleted topics with records on this broker, as many as the disk needs. */
   async #inTheWay(): Promise<TopicImage[]> {
     let missing = await this.#missingBytes();
-    if (missing <= 0 || this.#isClosed) return [];
+    if (missing <= 0 || this.#options.tasks.isStopped) return [];
     const chosen: TopicImage[] = [];
     for (const topic of oldestFirst(this.#options.metadata.image().topics.deleted.values())) {
       const bytes = this.bytesOf(topic);

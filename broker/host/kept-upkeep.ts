@@ -4,14 +4,14 @@
 // the oldest ones.
 
 import { DiskError } from '../../common/port/disk.ts';
-import type { TimerHandle, Timers } from '../../common/port/timers.ts';
+import type { Tasks } from '../../common/flow/tasks.ts';
 import { keptLimits as limits } from '../limits.ts';
 import type { KeptEntry } from '../log/kept/kept-records.ts';
 import type { LogStore } from '../log/log-store.ts';
 
 export interface KeptUpkeepOptions {
   readonly store: LogStore;
-  readonly timers: Timers;
+  readonly tasks: Tasks;
   /** True if a topic of this broker has `caudal.retention.keep.for`. Such a hold ends long before the disk is full. */
   readonly hasHolds: () => boolean;
 }
@@ -23,40 +23,25 @@ const isRoutine = ({ reason, deservesAlert }: KeptEntry): boolean =>
 
 export class KeptUpkeep {
   readonly #options: KeptUpkeepOptions;
-  #timer: TimerHandle | undefined;
-  #running: Promise<void> | undefined;
-  #isClosed = false;
 
   constructor(options: KeptUpkeepOptions) {
     this.#options = options;
   }
 
   start(): void {
-    const { store } = this.#options;
-    store.kept.subscribe(() => this.#schedule(checkMs));
-    store.subscribeToState(() => this.#schedule(0));
-    this.#schedule(0);
-  }
-
-  async stop(): Promise<void> {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-    await this.#running;
-  }
-
-  #schedule(waitMs: number): void {
-    const { store, timers } = this.#options;
-    if (this.#isClosed || store.kept.isEmpty || store.state === 'offline' || this.#running !== undefined)
-      return;
-    if (this.#timer !== undefined && waitMs > 0) return;
-    this.#timer?.cancel();
-    this.#timer = timers.after(waitMs, () => {
-      this.#timer = undefined;
-      this.#running = this.check().then(() => {
-        this.#running = undefined;
-        this.#schedule(checkMs);
-      });
+    const { store, tasks } = this.#options;
+    const ifNeeded = (ms: number): number =>
+      store.kept.isEmpty || store.state === 'offline' ? Infinity : ms;
+    let isChecking = false;
+    const loop = tasks.repeat(ifNeeded(0), async () => {
+      isChecking = true;
+      await this.check();
+      isChecking = false;
+      return ifNeeded(checkMs);
     });
+    store.kept.subscribe(() => loop.wake(ifNeeded(checkMs)));
+    // A check changes the state too. That must not begin the next one at once.
+    store.subscribeToState(() => loop.wake(ifNeeded(isChecking ? checkMs : 0)));
   }
 
   /** Never rejects for an error of the disk. */
@@ -81,7 +66,7 @@ export class KeptUpkeep {
     const bytesMax = limits.routineShareMax * context.disk.space(context.directory).totalBytes;
     let excess = routine.reduce((sum, { bytes }) => sum + bytes, 0) - bytesMax;
     for (const { id, bytes } of routine) {
-      if (excess <= 0 || this.#isClosed) return;
+      if (excess <= 0 || this.#options.tasks.isStopped) return;
       await kept.giveUp(id, 'the routine deletions of a source have used up their share of the disk');
       excess -= bytes;
     }
@@ -98,7 +83,7 @@ export class KeptUpkeep {
     for (const { id } of entries) {
       // A disk may refuse writes although it reports free space, for example at a quota.
       if (store.state === 'full') await store.findSpace();
-      if (this.#isClosed || !this.#isFilling()) return;
+      if (this.#options.tasks.isStopped || !this.#isFilling()) return;
       await store.kept.giveUp(id, 'the disk is nearly full');
     }
     if (store.state === 'full') await store.findSpace();

@@ -15,7 +15,7 @@ export interface BackgroundPart extends Part {
 
 /** It takes the limits of compaction from `earlierParts`. */
 export function backgroundPart(
-  { ports, storage, metadata, config, configs }: BrokerContext,
+  { ports, storage, cluster, metadata, config, configs }: BrokerContext,
   { replicas }: PartitionsPart,
   retention: RetentionPolicy,
   earlierParts: readonly Part[],
@@ -25,7 +25,16 @@ export function backgroundPart(
     const layers = configs.layers(metadata.image());
     return layers.broker.has(name) || layers.cluster.has(name) || layers.static.has(name);
   };
-  const work = new BackgroundWork({ ports, storage, replicas, config, isSet, retention, compactionLimits });
+  const work = new BackgroundWork({
+    ports,
+    tasks: cluster.tasks,
+    storage,
+    replicas,
+    config,
+    isSet,
+    retention,
+    compactionLimits,
+  });
   const configureBypass = (): void => {
     const bytes = metadata.image().features.has(walVersion) ? config().logWalBypassBytes : 0;
     storage.store.bypass.bytesMin = bytes > 0 ? bytes : Infinity;

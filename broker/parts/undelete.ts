@@ -12,7 +12,7 @@ import type { PartitionsPart } from './partitions.ts';
 export function undeletePart(context: BrokerContext, { replicas }: PartitionsPart): Part {
   const { ports, metadata, controller, image, node } = context;
   const purger = new DeletedTopicPurger(
-    { ports, metadata, controller, replicas },
+    { ports, tasks: context.tasks.child('purger'), metadata, controller, replicas },
     () => node?.quorum?.isHere ?? true,
   );
   const watch = (): void => {
@@ -28,6 +28,5 @@ export function undeletePart(context: BrokerContext, { replicas }: PartitionsPar
       registry.observe(metrics.bytes, () => [[[], undeletableTopics(image()).reduce(add, 0)]]);
       registry.observe(metrics.purgedForSpace, () => [[[], purger.purgedForSpace]]);
     },
-    stop: () => purger.close(),
   };
 }

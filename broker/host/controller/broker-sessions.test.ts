@@ -10,6 +10,7 @@ import { type BrokerId, offset, type Offset, type Uuid } from '../../../common/b
 import { supportedFeatures } from '../../core/metadata/features.ts';
 import { emptyImage } from '../../core/metadata/image.ts';
 import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
+import { Tasks } from '../../../common/flow/tasks.ts';
 import type { StreamHandler } from '../../../common/port/network.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { brokerHeartbeatRequest } from '../../../common/protocol/generated/broker-heartbeat.ts';
@@ -60,6 +61,7 @@ class Sessions {
     const { metadata } = this;
     this.sessions = new BrokerSessions({
       ports,
+      tasks: new Tasks(ports, 'test'),
       metadata,
       controller,
       brokerId: brokerOne,

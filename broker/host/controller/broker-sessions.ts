@@ -8,6 +8,7 @@
 // - time for which the event loop stood still does not count
 // - heartbeats that have arrived are read before a session is declared expired
 
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { brokerId, type BrokerId, type MonotonicMs, type WallMs } from '../../../common/base/brand.ts';
 import { type BrokerImage, machineIn } from '../../core/metadata/brokers.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
@@ -39,6 +40,7 @@ export interface HeardController {
 
 export interface BrokerSessionsOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'network' | 'logger'>;
+  readonly tasks: Tasks;
   /** The committed metadata of this node, also before the broker serves. */
   readonly metadata: MetadataView;
   /** The controller of this node. */
@@ -74,11 +76,12 @@ export class BrokerSessions implements BrokerRegistry, Timed {
   #isActive = false;
 
   constructor(options: BrokerSessionsOptions) {
-    const { ports, metadata, interBrokerListener } = options;
+    const { ports, tasks, metadata, interBrokerListener } = options;
     this.#options = options;
     this.#deadlines = new DeadlineClock(ports.clock, ports.timers, () => [this]);
     this.#watch = new ProcessWatch({
       ports,
+      tasks,
       interBrokerListener,
       onEnd: (broker) => this.#onProcessEnd(broker),
     });

@@ -12,7 +12,7 @@ import {
 import { DiskUses } from '../../core/balance/disk-uses.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
-import type { TimerHandle } from '../../../common/port/timers.ts';
+import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeLogDirsApi } from '../../../common/protocol/generated/describe-log-dirs.ts';
@@ -22,7 +22,8 @@ import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 
 export interface ClusterBalancerOptions {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly tasks: Tasks;
   /** The committed metadata of this node. */
   readonly metadata: MetadataView;
   /** The controller of this node. */
@@ -43,15 +44,12 @@ const diskReportMs = 60_000;
 
 export class ClusterBalancer {
   readonly #options: ClusterBalancerOptions;
-  /** Defined while this node is the active controller. */
-  #planner: BalancePlanner | undefined;
-  #timer: TimerHandle | undefined;
-  /** Monotonic time of the timer. */
-  #dueAt = Infinity;
+  /** Ends when this node is no longer the active controller. */
+  #leadership: Tasks | undefined;
+  #plans: Loop | undefined;
   #disks = new DiskUses();
   /** The brokers at the last plan. */
   #plannedBrokers: MetadataImage['brokers'] | undefined;
-  #diskTimer: TimerHandle | undefined;
 
   constructor(options: ClusterBalancerOptions) {
     this.#options = options;
@@ -59,17 +57,17 @@ export class ClusterBalancer {
   }
 
   begin(): void {
-    this.#planner = new BalancePlanner();
+    const planner = new BalancePlanner();
+    this.#leadership = this.#options.tasks.child('balancer');
+    const diskReports = this.#leadership.repeat(Infinity, () => this.#askForDisks());
+    this.#plans = this.#leadership.repeat(Infinity, () => this.#balance(planner, diskReports));
     this.#disks = new DiskUses();
     this.#plannedBrokers = undefined;
     this.#planSoon();
   }
 
   end(): void {
-    this.#planner = undefined;
-    this.#diskTimer?.cancel();
-    this.#timer?.cancel();
-    this.#dueAt = Infinity;
+    this.#leadership?.cancel();
   }
 
   close(): void {
@@ -77,16 +75,10 @@ export class ClusterBalancer {
     this.#options.brokers.close();
   }
 
-  #askForDisksIn(delayMs: number): void {
-    this.#diskTimer?.cancel();
-    this.#diskTimer = this.#options.ports.timers.after(delayMs, () => void this.#askForDisks());
-  }
-
-  async #askForDisks(): Promise<void> {
+  async #askForDisks(): Promise<number> {
     const { brokers, metadata, config } = this.#options;
-    this.#askForDisksIn(diskReportMs);
     const image = metadata.image();
-    if (!config(image).autoReplicaRebalanceEnable) return;
+    if (!config(image).autoReplicaRebalanceEnable) return diskReportMs;
     const disks = new DiskUses();
     const call = { request: { topics: null }, timeoutMs: diskReportMs / 6 };
     const reports = Array.from(image.brokers.values(), async ({ id, fenced }) => {
@@ -99,33 +91,21 @@ export class ClusterBalancer {
     await Promise.all(reports);
     this.#disks = disks;
     this.#planSoon();
+    return diskReportMs;
   }
 
   #planSoon(): void {
-    const { ports, metadata } = this.#options;
-    const pauseMs = metadata.image().topics.partitionCount / partitionsPerPauseMs;
-    this.#planAt(ports.clock.monotonic() + Math.max(pauseMsMin, pauseMs));
+    const pauseMs = this.#options.metadata.image().topics.partitionCount / partitionsPerPauseMs;
+    this.#plans?.wake(Math.max(pauseMsMin, pauseMs));
   }
 
-  #planAt(time: number): void {
-    const { clock, timers } = this.#options.ports;
-    const now = clock.monotonic();
-    const dueAt = Math.min(time, now + pauseMsMax);
-    if (this.#planner === undefined || dueAt >= this.#dueAt) return;
-    this.#timer?.cancel();
-    this.#dueAt = dueAt;
-    this.#timer = timers.after(dueAt - now, () => void this.#balance());
-  }
-
-  async #balance(): Promise<void> {
+  async #balance(planner: BalancePlanner, diskReports: Loop): Promise<number> {
     const { ports, metadata, controller, config } = this.#options;
     const image = metadata.image();
-    this.#dueAt = Infinity;
     // A new broker must have reported before it gets its fair share.
-    if (image.brokers !== this.#plannedBrokers) this.#askForDisksIn(steadyMs / 2);
+    if (image.brokers !== this.#plannedBrokers) diskReports.wake(steadyMs / 2);
     this.#plannedBrokers = image.brokers;
-    const plan = this.#planner!.plan(image, config(image), ports.clock.monotonic(), this.#disks);
-    this.#planAt(plan.nextAt);
+    const plan = planner.plan(image, config(image), ports.clock.monotonic(), this.#disks);
     try {
       if (plan.elections.length > 0) await this.#elect(plan.elections);
       if (plan.moves.length > 0) await this.#move(plan.moves);
@@ -135,6 +115,7 @@ export class ClusterBalancer {
       ports.logger.warn('the cluster is not balanced yet', { reason: error.message });
       this.#planSoon();
     }
+    return Math.min(Math.max(0, plan.nextAt - ports.clock.monotonic()), pauseMsMax);
   }
 
   async #elect(partitions: readonly PartitionRef[]): Promise<void> {
@@ -152,6 +133,6 @@ export class ClusterBalancer {
       .find((partition) => partition.errorCode !== errorCode.NONE);
     if (refused === undefined) return;
     ports.logger.warn('some replicas cannot move', { reason: refused.errorMessage });
-    this.#planAt(ports.clock.monotonic() + refusedMs);
+    this.#plans?.wake(refusedMs);
   }
 }

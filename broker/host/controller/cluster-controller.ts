@@ -44,7 +44,7 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
   readonly #client: ControllerClient;
 
   constructor({ local, brokerNetwork, ...options }: ClusterControllerOptions) {
-    const { ports, metadata, active, brokerId, sessionTimeoutMs } = options;
+    const { ports, tasks, metadata, active, brokerId, sessionTimeoutMs } = options;
     this.active = active;
     this.#local = local;
     this.sessions = new BrokerSessions({
@@ -53,8 +53,8 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
       controller: local,
       formerController: () => this.#client.lastHeard,
     });
-    this.arrival = new MetadataArrival(metadata, ports.timers);
-    const shared = { ports, active, clientId: String(brokerId) };
+    this.arrival = new MetadataArrival(metadata, tasks);
+    const shared = { ports, tasks, active, clientId: String(brokerId) };
     this.channel = new ControllerChannel({ ...shared, timeoutMs: forwardingMs, repeatMs: forwardingMs });
     this.#client = new ControllerClient({
       ...shared,

@@ -7,7 +7,7 @@ import { isPeerFailure, PeerError, type PeerPorts } from '../../../common/peer/p
 import { PeerPool } from '../../../common/peer/peer-pool.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { ConnectError } from '../../../common/port/network.ts';
-import { sleep } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import type { ActiveController } from './active-controller.ts';
 import { ProposalError } from './controller-gate.ts';
@@ -15,6 +15,7 @@ import { refusalOf } from './proposal-codes.ts';
 
 export interface ControllerChannelOptions {
   readonly ports: PeerPorts & { readonly clock: Clock };
+  readonly tasks: Tasks;
   readonly active: ActiveController;
   readonly clientId: string;
   /** Time for a response. Then the connection is closed. */
@@ -36,11 +37,12 @@ const pauseMs = 50;
 export class ControllerChannel {
   readonly #options: ControllerChannelOptions;
   readonly #peers: PeerPool;
-  #isClosed = false;
+  readonly #tasks: Tasks;
 
   constructor(options: ControllerChannelOptions) {
     const { ports, clientId, timeoutMs } = options;
     this.#options = options;
+    this.#tasks = options.tasks.child('controller channel');
     this.#peers = new PeerPool({ ports, clientId, connectTimeoutMs: timeoutMs });
   }
 
@@ -58,9 +60,8 @@ export class ControllerChannel {
         const isUnknown = error instanceof PeerError;
         if (!isUnknown && !(error instanceof ProposalError)) throw error;
         if ((isUnknown && !call.isRepeatable) || ports.clock.monotonic() >= until) throw error;
-        if (this.#isClosed) throw error;
+        if (!(await this.#tasks.sleep(pauseMs))) throw error;
       }
-      await sleep(ports.timers, pauseMs);
     }
   }
 
@@ -86,7 +87,7 @@ export class ControllerChannel {
 
   /** Pending requests reject with PeerError. */
   close(): void {
-    this.#isClosed = true;
+    this.#tasks.cancel();
     this.#peers.close();
   }
 }

@@ -7,6 +7,7 @@
 import type { ControllerCommandName, ControllerCommands } from '../../core/controller/controller.ts';
 import type { CreateTopicResult, CreateTopicsCommand } from '../../core/controller/topics/topic-creation.ts';
 import { PeerError, type PeerPorts } from '../../../common/peer/peer-connection.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { allocateProducerIdsApi } from '../../../common/protocol/generated/allocate-producer-ids.ts';
 import { alterPartitionApi } from '../../../common/protocol/generated/alter-partition.ts';
@@ -48,6 +49,7 @@ import { updateFeaturesApi } from '../../../common/protocol/generated/update-fea
 
 export interface ControllerClientOptions {
   readonly ports: PeerPorts & { readonly clock: Clock };
+  readonly tasks: Tasks;
   readonly active: ActiveController;
   readonly arrival: MetadataArrival;
   /** The id of this broker. */

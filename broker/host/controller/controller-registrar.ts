@@ -14,7 +14,7 @@ import {
 import { reservationFeature } from '../../core/metadata/feature-records/schemas-topic.ts';
 import { controllerIn } from '../../core/metadata/keyed-records.ts';
 import type { Voter } from '../../core/raft/voter-set.ts';
-import { sleep, type Timers } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import {
   controllerRegistrationRequest,
   controllerRegistrationRequestFeature,
@@ -24,7 +24,7 @@ import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 
 export interface ControllerRegistrarOptions {
-  readonly timers: Timers;
+  readonly tasks: Tasks;
   readonly metadata: MetadataView;
   readonly controller: ControllerGate;
   readonly self: Voter;
@@ -41,30 +41,30 @@ const retryMs = 1_000;
 export class ControllerRegistrar {
   readonly #options: ControllerRegistrarOptions;
   #isRunning = false;
-  #isStopped = false;
 
   constructor(options: ControllerRegistrarOptions) {
     this.#options = options;
-    options.metadata.subscribe(() => this.#refresh());
+  }
+
+  start(): void {
+    this.#options.metadata.subscribe(() => this.#refresh());
   }
 
   #isDone(): boolean {
-    const { metadata, self, incarnationId } = this.#options;
+    const { tasks, metadata, self, incarnationId } = this.#options;
     const { features, keyed } = metadata.image();
-    if (this.#isStopped || !features.has(metadataVersion)) return true;
+    if (tasks.isStopped || !features.has(metadataVersion)) return true;
     return controllerIn(keyed, self.id)?.incarnationId === incarnationId;
   }
 
   #refresh(): void {
     if (this.#isRunning || this.#isDone()) return;
     this.#isRunning = true;
-    void this.#register().finally(() => {
-      this.#isRunning = false;
-    });
+    this.#options.tasks.run(() => this.#register());
   }
 
   async #register(): Promise<void> {
-    const { timers, controller, self, incarnationId, protocolOf, hasBucket, hasSourceFiles } = this.#options;
+    const { tasks, controller, self, incarnationId, protocolOf, hasBucket, hasSourceFiles } = this.#options;
     const request = controllerRegistrationRequest({
       controllerId: self.id,
       incarnationId,
@@ -88,11 +88,8 @@ export class ControllerRegistrar {
         if (!(error instanceof ProposalError)) throw error;
       }
       // The metadata of this node may arrive a little later.
-      await sleep(timers, retryMs);
+      await tasks.sleep(retryMs);
     }
-  }
-
-  stop(): void {
-    this.#isStopped = true;
+    this.#isRunning = false;
   }
 }

@@ -3,7 +3,7 @@
 // The election also waits for a replica that is starting: the node that restores a quorum registers later.
 
 import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
-import type { TimerHandle } from '../../../common/port/timers.ts';
+import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeReplicaApi } from '../../../common/protocol/generated/describe-replica.ts';
 import type { ConfigCache } from '../../core/config/config-cache.ts';
@@ -19,7 +19,8 @@ import type { MetadataView } from '../metadata/metadata-view.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
 
 export interface LogComparerOptions {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly tasks: Tasks;
   /** The committed metadata of this node. */
   readonly metadata: MetadataView;
   readonly configs: ConfigCache;
@@ -56,8 +57,8 @@ export class LogComparer {
   #leaderless: Set<TopicId> | undefined;
   /** The time at which each election began to wait, by topic id, partition and leader epoch. */
   #waitingSince = new Map<string, number>();
-  #timer: TimerHandle | undefined;
-  #isComparing = false;
+  #leadership: Tasks | undefined;
+  #comparisons: Loop | undefined;
 
   constructor(options: LogComparerOptions) {
     this.#options = options;
@@ -67,30 +68,29 @@ export class LogComparer {
         const topic = storedTopic(image.topics, id);
         if (topic !== undefined && hasLeaderless(topic)) this.#leaderless.add(id);
       }
-      this.#compareIn(0);
+      // While an election waits, the loop runs by itself.
+      if (this.#leaderless.size > 0 && this.#waitingSince.size === 0) this.#comparisons?.wake();
     });
   }
 
   begin(): void {
     const topics = storedTopics(this.#options.metadata.image().topics);
     this.#leaderless = new Set(topics.filter(hasLeaderless).map(({ id }) => id));
-    this.#compareIn(0);
+    this.#waitingSince = new Map();
+    this.#leadership = this.#options.tasks.child('log comparer');
+    this.#comparisons = this.#leadership.repeat(this.#leaderless.size > 0 ? 0 : Infinity, () =>
+      this.#compare(),
+    );
   }
 
   end(): void {
     this.#leaderless = undefined;
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#leadership?.cancel();
   }
 
   close(): void {
     this.end();
     this.#options.calls.close();
-  }
-
-  #compareIn(delayMs: number): void {
-    if (this.#timer !== undefined || this.#isComparing || (this.#leaderless?.size ?? 0) === 0) return;
-    this.#timer = this.#options.ports.timers.after(delayMs, () => void this.#compare());
   }
 
   #dueElections(leaderless: Set<TopicId>): Election[] {
@@ -111,14 +111,13 @@ export class LogComparer {
     });
   }
 
-  async #compare(): Promise<void> {
+  async #compare(): Promise<number> {
     const { ports, controller, metadata, answersInQuorum } = this.#options;
-    this.#timer = undefined;
     const elections = this.#dueElections(this.#leaderless!);
     const earlier = this.#waitingSince;
-    this.#waitingSince = new Map();
-    if (elections.length === 0) return;
-    this.#isComparing = true;
+    const waitingSince = new Map<string, number>();
+    this.#waitingSince = waitingSince;
+    if (elections.length === 0) return Infinity;
     const comparisons: ComparedLogs[] = [];
     const silent = new Set<BrokerId>();
     await processInParallel(
@@ -130,7 +129,7 @@ export class LogComparer {
         const { leaderEpoch } = partition;
         const key = `${topic.id} ${index} ${leaderEpoch}`;
         const since = earlier.get(key) ?? ports.clock.monotonic();
-        this.#waitingSince.set(key, since);
+        waitingSince.set(key, since);
         const isStarting = hasStartingReplica(partition, {
           brokers: metadata.image().brokers,
           answersInQuorum,
@@ -148,8 +147,7 @@ export class LogComparer {
       if (!(error instanceof ProposalError)) throw error;
       ports.logger.warn('unclean leader elections are delayed', { reason: error.message });
     }
-    this.#isComparing = false;
-    this.#compareIn(retryMs);
+    return retryMs;
   }
 
   /** `silent` has the brokers that have not answered in this round. They are not asked again, so that each costs one timeout. */

@@ -16,14 +16,14 @@ import {
   type Stream,
   type StreamHandler,
 } from '../../../common/port/network.ts';
-import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 
 export interface ProcessWatchOptions {
   readonly ports: {
     readonly network: Pick<Network, 'connect'>;
-    readonly timers: Timers;
     readonly clock: Clock;
   };
+  readonly tasks: Tasks;
   /** Undefined: the first listener of each broker. */
   readonly interBrokerListener: string | undefined;
   /** Called when the process with this broker epoch has ended. It is then no longer watched. */
@@ -59,7 +59,7 @@ export class ProcessWatch {
       this.#ended.set(id, epoch);
       this.#options.onEnd(broker);
     };
-    this.#watched.set(id, new WatchedProcess(this.#options.ports, { epoch, endpoint, isNew, onRefused }));
+    this.#watched.set(id, new WatchedProcess(this.#options, { epoch, endpoint, isNew, onRefused }));
   }
 
   forget(id: BrokerId): void {
@@ -85,18 +85,18 @@ interface WatchedProcessOptions extends Process {
 class WatchedProcess implements StreamHandler {
   readonly #ports: ProcessWatchOptions['ports'];
   readonly #target: WatchedProcessOptions;
+  readonly #tasks: Tasks;
   #stream: Stream | undefined;
   #triedAt = 0;
   /** True if the connection before the last one was short, too. */
   #wasShort = false;
-  #timer: TimerHandle | undefined;
-  #isStopped = false;
   /** True until the process has accepted a connection. */
   #mayRefuse: boolean;
 
-  constructor(ports: ProcessWatchOptions['ports'], target: WatchedProcessOptions) {
+  constructor({ ports, tasks }: ProcessWatchOptions, target: WatchedProcessOptions) {
     this.#mayRefuse = target.isNew;
     this.#ports = ports;
+    this.#tasks = tasks.child('process watch');
     this.#target = target;
     void this.#connect();
   }
@@ -113,7 +113,7 @@ class WatchedProcess implements StreamHandler {
       await network.connect({ host, port, timeoutMs: connectTimeoutMs }, (stream) => this.#take(stream));
     } catch (error) {
       if (!(error instanceof ConnectError)) throw error;
-      if (this.#isStopped) return;
+      if (this.#tasks.isStopped) return;
       if (error.code === 'refused' && !this.#mayRefuse) this.#target.onRefused();
       else this.#connectAgain();
     }
@@ -122,23 +122,23 @@ class WatchedProcess implements StreamHandler {
   #take(stream: Stream): this {
     this.#stream = stream;
     this.#mayRefuse = false;
-    if (this.#isStopped) stream.destroy();
+    if (this.#tasks.isStopped) stream.destroy();
     return this;
   }
 
   /** At once, but a broker that closes one connection after the other gets a pause. */
   #connectAgain(): void {
-    const { timers, clock } = this.#ports;
+    const { clock } = this.#ports;
     const wasShort = clock.monotonic() - this.#triedAt < pauseMs;
     const delayMs = wasShort && this.#wasShort ? pauseMs : 0;
     this.#wasShort = wasShort;
-    this.#timer = timers.after(delayMs, () => void this.#connect());
+    this.#tasks.after(delayMs, () => void this.#connect());
   }
 
   onClose(): void {
     // The broker may still wait for the end of this side.
     this.#stream?.destroy();
-    if (!this.#isStopped) this.#connectAgain();
+    this.#connectAgain();
   }
 
   nextBuffer(): undefined {
@@ -154,8 +154,7 @@ class WatchedProcess implements StreamHandler {
   }
 
   stop(): void {
-    this.#isStopped = true;
-    this.#timer?.cancel();
+    this.#tasks.cancel();
     this.#stream?.destroy();
   }
 }

@@ -16,7 +16,7 @@ import { type BrokerEndpoint, brokerStateOf, machineFields } from '../../core/me
 import { registeredFeatures, registrationProblem } from '../../core/metadata/features.ts';
 import { ownLocation } from '../../core/placement/location.ts';
 import type { ListenerAddress } from '../../core/config/listener-config.ts';
-import { sleep, type TimerHandle } from '../../../common/port/timers.ts';
+import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import { assignReplicasToDirsRequest } from '../../../common/protocol/generated/assign-replicas-to-dirs.ts';
@@ -39,7 +39,8 @@ import type { ShortenedLogs } from '../../core/controller/brokers/shortened-logs
 import { shortenedFields } from '../controller/shortened-logs-tag.ts';
 
 export interface BrokerLifecycleOptions extends AdvertisedAddresses {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly tasks: Tasks;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly registry: BrokerRegistry;
   readonly active: Pick<ActiveController, 'confirmedAt'>;
@@ -75,6 +76,8 @@ type State = 'fenced' | 'active' | 'may-stop';
 
 export class BrokerLifecycle implements BrokerMembership {
   readonly #options: BrokerLifecycleOptions;
+  readonly #tasks: Tasks;
+  #requests: Loop | undefined;
   /** Settled when the broker is active for the first time. */
   #beginning: PromiseWithResolvers<void> | undefined;
   #listeners: readonly ListenerAddress[] = [];
@@ -87,17 +90,16 @@ export class BrokerLifecycle implements BrokerMembership {
   /** Until the first registration. */
   #shortened: ShortenedLogs | undefined;
   #wantShutDown = false;
-  #isStopped = false;
   /** Time from which on the disk counts as writable. */
   #writableAt = -Infinity;
   #answeredAt = 0;
   /** Last time at which this broker was known to be active. The arrival of a response does not count: it may have waited during a pause. */
   #renewedAt = -Infinity;
   #isUnanswered = false;
-  #pause: { readonly timer: TimerHandle; readonly end: () => void } | undefined;
 
   constructor(options: BrokerLifecycleOptions) {
     this.#options = options;
+    this.#tasks = options.tasks.child('membership');
   }
 
   /** -1 before the first registration. */
@@ -138,19 +140,8 @@ export class BrokerLifecycle implements BrokerMembership {
     if (shortened?.length !== 0) this.#shortened = shortened;
     if (cleanShutdown) this.#previousEpoch = metadata.image().brokers.get(brokerId)?.epoch ?? 0;
     this.#beginning = Promise.withResolvers<void>();
-    void this.#run();
+    this.#requests = this.#tasks.repeat(0, () => this.#step());
     return this.#beginning.promise;
-  }
-
-  async #run(): Promise<void> {
-    const { timers } = this.#options.ports;
-    while (!this.#isStopped) {
-      const pauseMs = await this.#step();
-      if (this.#isStopped) return;
-      await new Promise<void>((end) => {
-        this.#pause = { timer: timers.after(pauseMs, end), end };
-      });
-    }
   }
 
   /** Sends one request. Returns the time until the next one. */
@@ -268,7 +259,7 @@ export class BrokerLifecycle implements BrokerMembership {
 
   /** The disk may have become unwritable. */
   onDiskState(): void {
-    if (this.#isRegistered && !this.#wantShutDown) this.#goOn();
+    if (this.#isRegistered && !this.#wantShutDown) this.#requests?.wake();
   }
 
   /** Called after configurations have changed. Registers again if the advertised addresses differ; the broker epoch stays. */
@@ -276,12 +267,7 @@ export class BrokerLifecycle implements BrokerMembership {
     if (this.#epoch < 0 || this.#wantShutDown) return;
     if (areSameEndpoints(advertisedEndpoints(this.#listeners, this.#options), this.#registered)) return;
     this.#isRegistered = false;
-    this.#goOn();
-  }
-
-  #goOn(): void {
-    this.#pause?.timer.cancel();
-    this.#pause?.end();
+    this.#requests?.wake();
   }
 
   /** False while a whole cluster stops: the last broker has nobody who could lead, and perhaps no controller. */
@@ -296,24 +282,23 @@ export class BrokerLifecycle implements BrokerMembership {
    * broker must serve until then.
    */
   async shutDown(): Promise<void> {
-    const { clock, timers } = this.#options.ports;
+    const { clock } = this.#options.ports;
     if (this.#epoch < 0) return this.stop();
     this.#wantShutDown = true;
-    this.#goOn();
+    this.#requests?.wake();
     const until = clock.monotonic() + shutDownMsMax;
     this.#answeredAt = clock.monotonic();
     while (this.#state !== 'may-stop' && this.#hasSuccessor()) {
       const now = clock.monotonic();
       if (now > until || now > this.#answeredAt + silenceMsMax) break;
-      await sleep(timers, shortPauseMs);
+      if (!(await this.#tasks.sleep(shortPauseMs))) break;
     }
     this.stop();
   }
 
   /** Sends no more heartbeats. */
   stop(): void {
-    this.#isStopped = true;
+    this.#tasks.cancel();
     this.#beginning?.reject(new RegistrationError('the broker stops'));
-    this.#goOn();
   }
 }

@@ -7,7 +7,7 @@
 import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 import type { BrokerEndpoint } from '../../core/metadata/brokers.ts';
 import type { ListenerAddress } from '../../core/config/listener-config.ts';
-import { sleep } from '../../../common/port/timers.ts';
+import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import {
   type AdvertisedAddresses,
@@ -23,6 +23,7 @@ import type { ShortenedLogs } from '../../core/controller/brokers/shortened-logs
 
 export interface RegistrationOptions extends AdvertisedAddresses {
   readonly ports: BrokerPorts;
+  readonly tasks: Tasks;
   readonly metadata: MetadataView;
   readonly controller: ControllerGate;
   readonly brokerId: BrokerId;
@@ -38,13 +39,15 @@ export class Registration implements BrokerMembership {
   readonly mayBeReplaced = false;
   readonly #options: RegistrationOptions;
   readonly #incarnationId;
+  readonly #tasks: Tasks;
+  readonly #changes: Loop;
   #listeners: readonly ListenerAddress[] = [];
   #epoch = -1;
-  #running = false;
-  #stopped = false;
 
   constructor(options: RegistrationOptions) {
     this.#options = options;
+    this.#tasks = options.tasks.child('membership');
+    this.#changes = this.#tasks.repeat(Infinity, () => this.#registerChanges());
     this.#incarnationId = options.ports.random.uuid();
   }
 
@@ -84,28 +87,24 @@ export class Registration implements BrokerMembership {
 
   /** Called after configurations have changed. Registers again if the advertised addresses differ. */
   refresh(): void {
-    if (this.#epoch < 0 || this.#running || this.#stopped) return;
-    this.#running = true;
-    void this.#registerChanges().finally(() => {
-      this.#running = false;
-    });
+    if (this.#epoch >= 0 && !this.#isRegistered()) this.#changes.wake();
   }
 
-  async #registerChanges(): Promise<void> {
-    const { ports } = this.#options;
-    while (!this.#stopped && !this.#isRegistered()) {
-      try {
-        await this.#register(true);
-        ports.logger.info('advertised addresses changed', { listeners: endpointsText(this.#endpoints()) });
-      } catch (error) {
-        if (!(error instanceof ProposalError)) throw error;
-        if (error.reason === 'closed') return;
-        ports.logger.warn('changed advertised addresses are not registered yet', {
-          reason: error.message,
-          retryInMs: retryDelayMs,
-        });
-        await sleep(ports.timers, retryDelayMs);
-      }
+  async #registerChanges(): Promise<number> {
+    const { logger } = this.#options.ports;
+    if (this.#isRegistered()) return Infinity;
+    try {
+      await this.#register(true);
+      logger.info('advertised addresses changed', { listeners: endpointsText(this.#endpoints()) });
+      return 0;
+    } catch (error) {
+      if (!(error instanceof ProposalError)) throw error;
+      if (error.reason === 'closed') return Infinity;
+      logger.warn('changed advertised addresses are not registered yet', {
+        reason: error.message,
+        retryInMs: retryDelayMs,
+      });
+      return retryDelayMs;
     }
   }
 
@@ -124,6 +123,6 @@ export class Registration implements BrokerMembership {
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#tasks.cancel();
   }
 }

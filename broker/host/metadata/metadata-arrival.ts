@@ -1,7 +1,7 @@
 // Waits until a change that the controller has committed arrives in the metadata of this broker. Other brokers get it a little later.
 
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import type { Timers } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { MetadataView } from './metadata-view.ts';
 
 interface Waiter {
@@ -14,12 +14,12 @@ const arrivalMsMax = 5_000;
 
 export class MetadataArrival {
   readonly #metadata: MetadataView;
-  readonly #timers: Timers;
+  readonly #tasks: Tasks;
   readonly #waiting = new Set<Waiter>();
 
-  constructor(metadata: MetadataView, timers: Timers) {
+  constructor(metadata: MetadataView, tasks: Tasks) {
     this.#metadata = metadata;
-    this.#timers = timers;
+    this.#tasks = tasks;
     metadata.subscribe((image) => {
       for (const waiter of this.#waiting) if (waiter.isThere(image)) waiter.resolve();
     });
@@ -31,9 +31,7 @@ export class MetadataArrival {
     const { promise, resolve } = Promise.withResolvers<void>();
     const waiter: Waiter = { isThere, resolve };
     this.#waiting.add(waiter);
-    const timer = this.#timers.after(arrivalMsMax, resolve);
-    await promise;
-    timer.cancel();
+    await this.#tasks.withTimeout(promise, arrivalMsMax);
     this.#waiting.delete(waiter);
   }
 }

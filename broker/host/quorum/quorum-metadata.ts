@@ -24,7 +24,7 @@ import type { RaftTimeouts } from '../../core/raft/raft-node.ts';
 import { type Voter, VoterSet } from '../../core/raft/voter-set.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import type { Endpoint } from '../../../common/port/network.ts';
-import { sleep } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { batchBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
@@ -49,6 +49,7 @@ import { leaderProblem } from '../raft/quorum-status.ts';
 
 export interface QuorumMetadataOptions {
   readonly ports: BrokerPorts;
+  readonly tasks: Tasks;
   /** The log directory that holds the folder of the metadata. */
   readonly logDirectory: string;
   readonly withoutReserve: boolean;
@@ -353,10 +354,9 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
   /** Executes the pending commands, hands the leadership over, and closes the log. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
-    const { timers } = this.#options.ports;
     // Without a majority, nothing is committed any more.
-    const late = sleep(timers, lastCommandsMs);
-    await Promise.race([this.#controller?.host.close(), late]);
+    const commands = this.#controller?.host.close() ?? Promise.resolve();
+    await this.#options.tasks.withTimeout(commands, lastCommandsMs);
     await this.node.handOver();
     this.#isClosed = true;
     this.node.stop();

@@ -5,7 +5,7 @@
 
 import { metadataTopicName } from '../../core/metadata/topic-name.ts';
 import { PeerError } from '../../../common/peer/peer-connection.ts';
-import { sleep } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeQuorumApi } from '../../../common/protocol/generated/describe-quorum.ts';
 import { ControllerChannel, type ControllerChannelOptions } from '../controller/controller-channel.ts';
@@ -18,19 +18,21 @@ const checkMs = 10;
 
 export class ReadBarrier {
   readonly #ports: ControllerChannelOptions['ports'];
+  readonly #tasks: Tasks;
   readonly #quorum: QuorumMetadata;
   readonly #channel: ControllerChannel;
   /** A round reads the end offset of the leader, and waits for it. Only one runs at a time. */
   #lastRound: Promise<void> = Promise.resolve();
   /** New callers share the next round, because the offset of the running one may be stale. */
   #nextRound: Promise<void> | undefined;
-  #isClosed = false;
 
-  constructor(ports: ControllerChannelOptions['ports'], quorum: QuorumMetadata) {
+  constructor(ports: ControllerChannelOptions['ports'], tasks: Tasks, quorum: QuorumMetadata) {
     this.#ports = ports;
+    this.#tasks = tasks;
     this.#quorum = quorum;
     this.#channel = new ControllerChannel({
       ports,
+      tasks,
       active: quorum,
       clientId: String(quorum.node.self.id),
       timeoutMs: waitMsMax,
@@ -38,7 +40,7 @@ export class ReadBarrier {
     });
   }
 
-  /** Resolves when the image has all records that were committed before this call. Gives up after `limitMs`, and on `close`. */
+  /** Resolves when the image has all records that were committed before this call. Gives up after `limitMs`, and when its tasks stop. */
   async catchUp(limitMs: number = waitMsMax): Promise<void> {
     this.#nextRound ??= this.#lastRound.then(() => {
       this.#nextRound = undefined;
@@ -46,17 +48,15 @@ export class ReadBarrier {
     });
     // An error belongs to the callers of its round, and must not end later rounds.
     this.#lastRound = this.#nextRound.catch(() => undefined);
-    const timeout = Promise.withResolvers<void>();
-    const timer = this.#ports.timers.after(Math.min(limitMs, waitMsMax), timeout.resolve);
-    await Promise.race([this.#nextRound, timeout.promise]).finally(() => timer.cancel());
+    await this.#tasks.withTimeout(this.#nextRound, Math.min(limitMs, waitMsMax));
   }
 
   async #round(): Promise<void> {
-    const { clock, timers } = this.#ports;
+    const { clock } = this.#ports;
     const deadline = clock.monotonic() + waitMsMax;
     const endOffset = await this.#leaderEndOffset();
-    while (this.#quorum.appliedOffset < endOffset && clock.monotonic() < deadline && !this.#isClosed)
-      await sleep(timers, checkMs);
+    while (this.#quorum.appliedOffset < endOffset && clock.monotonic() < deadline)
+      if (!(await this.#tasks.sleep(checkMs))) return;
   }
 
   /** Returns 0 if no leader answers. The high watermark is not used, because it can be stale after an election. */
@@ -78,7 +78,6 @@ export class ReadBarrier {
   }
 
   close(): void {
-    this.#isClosed = true;
     this.#channel.close();
   }
 }

@@ -10,6 +10,7 @@ import { SimTimers } from '../../../test/sim/world/sim-timers.ts';
 import type { BrokerId } from '../../../common/base/brand.ts';
 import type { BrokerImage } from '../../core/metadata/brokers.ts';
 import { StoredPartition } from '../../log/stored-partition.ts';
+import { Tasks } from '../../../common/flow/tasks.ts';
 import { silentLogger } from '../../../common/port/logger.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
@@ -51,6 +52,7 @@ class Fixture {
     };
     const proposals = new IsrProposer({
       ports: { clock, timers: this.timers, logger: silentLogger },
+      tasks: new Tasks({ clock, timers: this.timers }, 'test'),
       controller: { propose: ask } as unknown as ControllerGate,
       brokerId: 1 as BrokerId,
       brokerEpoch: () => 10,

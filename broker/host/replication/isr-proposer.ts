@@ -5,9 +5,11 @@
  * new members, until a retry or the metadata tells what was decided.
  */
 import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
+import { backoffMs } from '../../../common/base/backoff.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Logger } from '../../../common/port/logger.ts';
-import { sleep, type TimerHandle, type Timers } from '../../../common/port/timers.ts';
+import type { Timers } from '../../../common/port/timers.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   alterPartitionRequest,
@@ -24,6 +26,7 @@ import type { IsrProposals, PartitionLeader } from './partition-leader.ts';
 
 export interface IsrProposerOptions {
   readonly ports: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger };
+  readonly tasks: Tasks;
   readonly controller: ControllerGate;
   readonly brokerId: BrokerId;
   /** Epoch of the registration of this process; -1 before it. */
@@ -70,8 +73,7 @@ export class IsrProposer implements IsrProposals {
   readonly #waiting = new Set<PartitionLeader>();
   #isSending = false;
   #failures = 0;
-  #checkTimer: TimerHandle | undefined;
-  #isClosed = false;
+  #isChecking = false;
 
   constructor(options: IsrProposerOptions) {
     this.#options = options;
@@ -79,7 +81,7 @@ export class IsrProposer implements IsrProposals {
 
   watch(leader: PartitionLeader): void {
     this.#leaders.add(leader);
-    if (this.#checkTimer === undefined) this.#scheduleCheck();
+    if (!this.#isChecking) this.#options.tasks.run(() => this.#checkLags());
   }
 
   forget(leader: PartitionLeader): void {
@@ -88,41 +90,38 @@ export class IsrProposer implements IsrProposals {
   }
 
   propose(leader: PartitionLeader): void {
+    const { ports, tasks } = this.#options;
     this.#waiting.add(leader);
-    if (this.#isSending || this.#isClosed) return;
+    if (this.#isSending) return;
     this.#isSending = true;
     // Followers of many partitions catch up in one turn.
-    this.#options.ports.timers.atEndOfTurn(() => void this.#send());
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    this.#checkTimer?.cancel();
+    ports.timers.atEndOfTurn(() => tasks.run(() => this.#send()));
   }
 
   /** Checks twice per lag time which followers lag behind. */
-  #scheduleCheck(): void {
-    const { ports, lagMaxMs } = this.#options;
-    const intervalMs = lagMaxMs() / 2;
-    const dueAt = ports.clock.monotonic() + intervalMs;
-    this.#checkTimer = ports.timers.after(intervalMs, () => {
-      this.#checkTimer = undefined;
-      if (this.#isClosed || this.#leaders.size === 0) return;
+  async #checkLags(): Promise<void> {
+    const { ports, tasks, lagMaxMs } = this.#options;
+    this.#isChecking = true;
+    while (this.#leaders.size > 0) {
+      const intervalMs = lagMaxMs() / 2;
+      const dueAt = ports.clock.monotonic() + intervalMs;
+      if (!(await tasks.sleep(intervalMs))) return;
       // If this process stood still, the fetches of the followers are still in its receive buffers.
       const stoodStill = ports.clock.monotonic() - dueAt > intervalMs / 2;
       if (!stoodStill) for (const leader of this.#leaders) leader.removeLagging(lagMaxMs());
-      this.#scheduleCheck();
-    });
+    }
+    this.#isChecking = false;
   }
 
   async #send(): Promise<void> {
-    while (this.#waiting.size > 0 && !this.#isClosed) {
+    const { tasks } = this.#options;
+    while (this.#waiting.size > 0 && !tasks.isStopped) {
       const sent = this.#takeWaiting();
       if (sent.length === 0) continue;
       const { unclear, isRefused } = await this.#ask(sent);
       for (const { leader, isr } of unclear) if (leader.isr.proposed === isr) this.#waiting.add(leader);
       if (unclear.length === 0 && !isRefused) this.#failures = 0;
-      else await this.#pause();
+      else await tasks.sleep(backoffMs(this.#failures++, retryMsMin, retryMsMax));
     }
     this.#isSending = false;
   }
@@ -161,11 +160,6 @@ export class IsrProposer implements IsrProposals {
       else if (result === 'refused') isRefused = true;
     }
     return { unclear, isRefused };
-  }
-
-  #pause(): Promise<void> {
-    const ms = Math.min(retryMsMin * 2 ** this.#failures++, retryMsMax);
-    return sleep(this.#options.ports.timers, ms);
   }
 }
 

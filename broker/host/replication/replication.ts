@@ -5,6 +5,7 @@ import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 import type { ChunkPool } from '../../../common/base/chunk.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { type BrokerImage, type BrokersImage, endpointOn } from '../../core/metadata/brokers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import type { Endpoint } from '../../../common/port/network.ts';
 import type { LogStore } from '../../log/log-store.ts';
@@ -25,6 +26,7 @@ type ReplicationConfig = Pick<
 
 export interface ReplicationOptions {
   readonly ports: Pick<BrokerPorts, 'disk' | 'clock' | 'timers' | 'network' | 'logger' | 'compression'>;
+  readonly tasks: Tasks;
   readonly pool: ChunkPool;
   readonly store: LogStore;
   readonly metadata: Pick<MetadataView, 'image'>;
@@ -46,6 +48,7 @@ export interface ReplicationPeers extends RolePeers {
 
 export class Replication implements ReplicationPeers {
   readonly #options: ReplicationOptions;
+  readonly #tasks: Tasks;
   readonly proposals: IsrProposer;
   readonly fetchers: FollowerFetchers;
   readonly leaderThrottle: ReplicationThrottle;
@@ -54,6 +57,8 @@ export class Replication implements ReplicationPeers {
 
   constructor(options: ReplicationOptions) {
     this.#options = options;
+    const tasks = options.tasks.child('replication');
+    this.#tasks = tasks;
     const { ports, pool, controller, brokerId, config } = options;
     const brokerEpoch = (): number => this.#registration?.epoch ?? -1;
     const endpointOf = (id: BrokerId): Endpoint | undefined => this.#endpointOf(id);
@@ -72,6 +77,7 @@ export class Replication implements ReplicationPeers {
     this.catchUp = new CatchUps(ports, options.store);
     this.fetchers = new FollowerFetchers({
       ports,
+      tasks,
       pool,
       brokerId,
       brokerEpoch,
@@ -81,7 +87,7 @@ export class Replication implements ReplicationPeers {
       config,
     });
     const lagMaxMs = (): number => config().replicaLagTimeMaxMs;
-    this.proposals = new IsrProposer({ ports, controller, brokerId, brokerEpoch, lagMaxMs });
+    this.proposals = new IsrProposer({ ports, tasks, controller, brokerId, brokerEpoch, lagMaxMs });
   }
 
   brokers = (): BrokersImage => this.#options.metadata.image().brokers;
@@ -102,6 +108,6 @@ export class Replication implements ReplicationPeers {
 
   close(): void {
     this.fetchers.close();
-    this.proposals.close();
+    this.#tasks.cancel();
   }
 }

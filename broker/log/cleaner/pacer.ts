@@ -11,8 +11,8 @@ export class CleaningAborted extends Error {
 export interface PacerOptions {
   readonly clock: Clock;
   readonly budget: Pick<TurnBudget, 'isSpent' | 'nextSlice'>;
-  /** Resolves after at least `ms`. */
-  readonly pause: (ms: number) => Promise<void>;
+  /** Resolves after at least `ms`, unless the work is aborted. */
+  readonly pause: (ms: number) => Promise<unknown>;
   /** Limit for reads and writes together. */
   readonly bytesPerSecond: () => number;
   /** Checked after every pause. */

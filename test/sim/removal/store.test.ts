@@ -7,6 +7,7 @@ import type { LogStore } from '../../../broker/log/log-store.ts';
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { systemTimers } from '../../../common/os/timers.ts';
+import { Tasks } from '../../../common/flow/tasks.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { attribute } from '../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../common/protocol/transaction-marker.ts';
@@ -45,7 +46,11 @@ const followSource = (follower: Follower, offset: number): Promise<void> =>
   storeOf(follower).deleteRecordsBefore(follower.stored, offset as Offset, 'source-start');
 
 const upkeep = (follower: Follower, hasHolds = false): Promise<void> =>
-  new KeptUpkeep({ store: storeOf(follower), timers: systemTimers, hasHolds: () => hasHolds }).check();
+  new KeptUpkeep({
+    store: storeOf(follower),
+    tasks: new Tasks({ clock: storeOf(follower).context.clock, timers: systemTimers }, 'test'),
+    hasHolds: () => hasHolds,
+  }).check();
 
 const alertsOf = (follower: Follower): boolean[] =>
   storeOf(follower)

@@ -16,6 +16,8 @@ import {
   PeerError,
   type PeerPorts,
 } from '../../../../common/peer/peer-connection.ts';
+import { backoffMs } from '../../../../common/base/backoff.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { Disk } from '../../../../common/port/disk.ts';
 import { ConnectError, type Endpoint, isConnectable } from '../../../../common/port/network.ts';
@@ -42,6 +44,7 @@ export interface FollowerFetchConfig {
 
 export interface FollowerFetcherOptions {
   readonly ports: PeerPorts & { readonly clock: Clock; readonly disk: Pick<Disk, 'untilWritable'> };
+  readonly tasks: Tasks;
   /** Memory for responses. Their records stay there as the newest part of the logs. */
   readonly pool: ChunkPool;
   readonly brokerId: BrokerId;
@@ -68,7 +71,7 @@ const assignmentMs = 500;
 /** A check of the risks looks at each partition, so not every request has one. */
 const riskCheckMs = 250;
 
-const retryMs = (failures: number): number => Math.min(retryMsMin * 2 ** failures, retryMsMax);
+const retryMs = (failures: number): number => backoffMs(failures, retryMsMin, retryMsMax);
 /** The next request begins a new session at once. */
 const sessionErrors: ReadonlySet<number> = new Set([
   errorCode.NONE,
@@ -379,8 +382,6 @@ export class FollowerFetcher implements FollowerSource {
   async #pause(ms: number): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#wake = resolve;
-    const timer = ms === Infinity ? undefined : this.#options.ports.timers.after(ms, resolve);
-    await promise;
-    timer?.cancel();
+    await (ms === Infinity ? promise : this.#options.tasks.withTimeout(promise, ms));
   }
 }

@@ -13,7 +13,6 @@ export class FollowerFetchers {
   readonly #fetchers = new Map<string, FollowerFetcher>();
   readonly #fetcherOf = new Map<PartitionFollower, FollowerFetcher>();
   readonly #topicOf = new WeakMap<PartitionFollower, FollowedTopic>();
-  #isClosed = false;
 
   constructor(options: FetchersOptions) {
     this.#options = options;
@@ -28,7 +27,7 @@ export class FollowerFetchers {
     follower.fetchMode === 'copy' ? copyRiskOf(this.#topicOf.get(follower)!, follower.partition) : 'none';
 
   #assign(follower: PartitionFollower): void {
-    if (this.#isClosed) return;
+    if (this.#options.tasks.isStopped) return;
     const fetcher = this.#fetcherFor(follower.leader, follower.fetchMode, this.#riskOf(follower));
     this.#fetcherOf.set(follower, fetcher);
     fetcher.add(follower);
@@ -53,9 +52,8 @@ export class FollowerFetchers {
     this.#fetcherOf.delete(follower);
   }
 
-  /** Closes all connections. Later calls of `start` have no effect. */
+  /** Closes all connections. Call it when the tasks stop: `start` has no effect from then on. */
   close(): void {
-    this.#isClosed = true;
     for (const fetcher of this.#fetchers.values()) fetcher.close();
   }
 }
