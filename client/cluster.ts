@@ -41,6 +41,7 @@ export interface ClusterOptions extends ConnectionOptions {
 /** The connection to an address, or the attempt to open it. */
 interface Link {
   readonly opening: Promise<Connection>;
+  readonly reject: (error: unknown) => void;
   connection: Connection | undefined;
 }
 
@@ -176,9 +177,13 @@ export class Cluster {
     });
   }
 
+  /** Rejects all pending requests, and all calls that still wait for a connection. */
   close(): void {
     this.#closed = true;
-    for (const { connection } of this.#links.values()) connection?.close();
+    for (const { connection, reject } of this.#links.values()) {
+      if (connection === undefined) reject(new ClientClosedError());
+      else connection.close();
+    }
     this.#links.clear();
   }
 
@@ -189,20 +194,20 @@ export class Cluster {
     if (known !== undefined && (known.connection === undefined || known.connection.isOpen))
       return known.opening;
     if (this.#closed) return Promise.reject(new ClientClosedError());
-    const link: Link = {
-      opening: Connection.open(this.ports, endpoint, this.#options),
-      connection: undefined,
-    };
+    const { promise: opening, resolve, reject } = Promise.withResolvers<Connection>();
+    const link: Link = { opening, reject, connection: undefined };
     this.#links.set(address, link);
-    link.opening.then(
+    Connection.open(this.ports, endpoint, this.#options).then(
       (connection) => {
         link.connection = connection;
         if (this.#closed) connection.close();
+        else resolve(connection);
       },
-      () => {
+      (error: unknown) => {
         if (this.#links.get(address) === link) this.#links.delete(address);
+        reject(error);
       },
     );
-    return link.opening;
+    return opening;
   }
 }

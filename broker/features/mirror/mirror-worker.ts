@@ -14,5 +14,6 @@ export interface MirrorWorker {
   onLateLeader?(topic: string): void;
   /** Adds what the worker knows of one mirror to the answer, after the workers before it. It never waits. */
   survey?(request: SurveyMirrorRequest, answer: SurveyMirrorResponse): void;
+  /** Closes the connections, so that running work ends. The tasks of the worker are cancelled already. */
   close(): void;
 }

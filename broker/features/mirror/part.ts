@@ -34,26 +34,26 @@ export function mirrorCommandRoutes(part: () => MirrorPart | undefined): AnyRout
 export function mirrorPart(dependencies: MirrorDependencies): MirrorPart {
   const { context } = dependencies;
   const { replicas, membership } = dependencies.partitions;
-  const logCuts = new LogCuts(replicas.store, context.ports);
+  const tasks = context.tasks.child('mirror');
+  const logCuts = new LogCuts(replicas.store, context.ports.logger, tasks);
   let metrics: MetricRegistry | undefined;
   const memberGate = new MirrorMemberGate(dependencies.groups.groups, context.image);
   dependencies.groups.setMemberGate(memberGate);
   const mirrors = onDemand({
     importCode: () => import('./running-mirrors.ts'),
     create: ({ RunningMirrors }) => {
-      const running = new RunningMirrors(dependencies, memberGate, logCuts);
+      const running = new RunningMirrors(dependencies, memberGate, logCuts, tasks);
       if (metrics !== undefined) running.observe(metrics);
       return running;
     },
     stop: (running) => running.close(),
   });
-  const { clock, timers } = context.ports;
   replicas.extendRules((usual) => withMirrorRules(usual, replicas, logCuts));
   const gate = new MirrorGate({
     replicas,
     membership,
-    clock,
-    timers,
+    clock: context.ports.clock,
+    tasks,
     image: () => context.image(),
     forwarder: () => mirrors.loaded?.forwarder,
   });
@@ -82,7 +82,7 @@ export function mirrorPart(dependencies: MirrorDependencies): MirrorPart {
     },
     onLateLeader: (topic) => mirrors.loaded?.onLateLeader(topic),
     stop: () => {
-      gate.stop();
+      tasks.cancel();
       mirrors.stop();
     },
   };

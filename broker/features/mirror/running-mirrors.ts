@@ -31,6 +31,7 @@ import type { ProtectionPart } from '../protection/part.ts';
 import type { ShareGroupsPart } from '../share-groups/part.ts';
 import type { MirrorMemberGate } from './groups/mirror-member-gate.ts';
 import type { TieredStorage } from '../tiering/tiered-storage.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 
 export interface MirrorDependencies {
   readonly context: BrokerContext;
@@ -52,8 +53,15 @@ export class RunningMirrors {
   readonly #driver: MirrorDriver;
   readonly #workers: MirrorWorker[] = [];
 
-  constructor(dependencies: MirrorDependencies, memberGate: MirrorMemberGate, logCuts: LogCuts) {
-    const { context, partitions } = dependencies;
+  /** The owner cancels `tasks` before it calls `close`. */
+  constructor(
+    dependencies: MirrorDependencies,
+    memberGate: MirrorMemberGate,
+    logCuts: LogCuts,
+    tasks: Tasks,
+  ) {
+    const { partitions } = dependencies;
+    const context = { ...dependencies.context, tasks };
     const { clusterId } = context.storage.identity;
     this.sources = new MirrorSources({ ...context, clusterId });
     const driver = new MirrorDriver({
@@ -113,7 +121,7 @@ export class RunningMirrors {
       lookUps: partitions.lookUps,
       tiered: partitions.tiered,
     });
-    this.#workers.push(groupWorkerOf(dependencies, this.sources, memberGate));
+    this.#workers.push(groupWorkerOf({ ...dependencies, context }, this.sources, memberGate));
   }
 
   observe(registry: MetricRegistry): void {
@@ -147,9 +155,10 @@ function groupWorkerOf(
   sources: MirrorSources,
   memberGate: MirrorMemberGate,
 ): MirrorWorker {
-  const { ports, image, config, internalTopics } = context;
+  const { ports, tasks, image, config, internalTopics } = context;
   const worker = new MirrorGroupWorker({
     ...ports,
+    tasks,
     image,
     config,
     internalTopics,

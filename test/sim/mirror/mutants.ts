@@ -250,8 +250,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'records that the source gets after a promotion are not reported',
     file: 'broker/features/mirror/sync/sync-loop.ts',
-    find: 'if (promoted.size > 0) void',
-    replace: 'if (false) void',
+    find: 'if (promoted.size > 0) this',
+    replace: 'if (false) this',
     expects: /source-still-written/,
     words: ['sync/topics', 'gets after the promotion'],
   },

@@ -9,11 +9,13 @@ import type { TimestampLookups } from '../../../host/replication/read/timestamp-
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import type { CopyLoad } from './copy-load.ts';
 import type { CopyTally } from '../rules/copy/copy-tally.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 
 export type MirrorCopyPorts = Pick<BrokerPorts, 'clock' | 'timers' | 'crc32c' | 'compression' | 'logger'>;
 
 export interface CopyContext {
   readonly ports: MirrorCopyPorts;
+  readonly tasks: Tasks;
   readonly image: () => MetadataImage;
   readonly replicas: ReplicaManager;
   /** Reads the local batches that are compared with those of the source cluster. */

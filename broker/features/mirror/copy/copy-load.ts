@@ -2,7 +2,8 @@
 //
 // The records of producers wait behind the copied ones in the write-ahead log. So a copy keeps that queue short while producers write.
 
-import { sleep, type Timers } from '../../../../common/port/timers.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
 import { storageLimits } from '../../../limits.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 
@@ -22,14 +23,16 @@ type LocalWrites = Pick<ReplicaManager, 'pendingBytes' | 'producers'>;
 export class CopyLoad {
   readonly #replicas: LocalWrites;
   readonly #timers: Timers;
+  readonly #tasks: Tasks;
   /** Copied bytes that the in-sync replicas do not have yet. */
   uncommittedBytes = 0;
   /** Fetches that are in flight, or whose responses are being handled. */
   runningFetches = 0;
 
-  constructor(replicas: LocalWrites, timers: Timers) {
+  constructor(replicas: LocalWrites, timers: Timers, tasks: Tasks) {
     this.#replicas = replicas;
     this.#timers = timers;
+    this.#tasks = tasks;
   }
 
   get isDiskBehind(): boolean {
@@ -53,7 +56,7 @@ export class CopyLoad {
   /** Resolves in a turn that has room for more work. */
   async untilTurnHasRoom(): Promise<void> {
     const timers = this.#timers;
-    while (this.#delaysProducers()) await sleep(timers, 1);
+    while (this.#delaysProducers()) if (!(await this.#tasks.sleep(1))) return;
     if (timers.budget.isSpent()) await timers.budget.nextSlice();
   }
 

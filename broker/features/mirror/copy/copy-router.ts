@@ -11,7 +11,7 @@ import { sourceProblem } from '../source/source-problem.ts';
 import type { CopyContext } from './copy-context.ts';
 import type { PartitionCopy } from './partition-copy.ts';
 import { type SourceClusters, SourceFetcher } from './source-fetcher.ts';
-import { WakeableWait } from './wakeable-wait.ts';
+import type { Loop, Tasks } from '../../../../common/flow/tasks.ts';
 
 /** Opens connections to the source cluster. With `isPooled`, their responses are in pooled memory. Rejects with a KafkaClientError. */
 export type OpenSource = (isPooled: boolean) => Promise<Cluster>;
@@ -25,7 +25,8 @@ export class CopyRouter {
   readonly rate: CopyRate = new CopyRate();
   readonly #context: CopyContext;
   readonly #open: OpenSource;
-  readonly #wait: WakeableWait;
+  readonly #tasks: Tasks;
+  readonly #loop: Loop;
   /** By address. */
   readonly #fetchers = new Map<string, SourceFetcher>();
   #copies: ReadonlySet<PartitionCopy> = new Set();
@@ -35,13 +36,12 @@ export class CopyRouter {
   #brokers: readonly Endpoint[] = [];
   #nextBroker = 0;
   #refreshAt = 0;
-  #isClosed = false;
 
   constructor(context: CopyContext, open: OpenSource) {
     this.#context = context;
     this.#open = open;
-    this.#wait = new WakeableWait(context.ports.timers);
-    void this.#run();
+    this.#tasks = context.tasks.child('router');
+    this.#loop = this.#tasks.repeat(0, () => this.#routeDue());
   }
 
   /** Replaces the partitions that are copied. */
@@ -49,13 +49,12 @@ export class CopyRouter {
     const before = this.#copies;
     this.#copies = copies;
     for (const copy of before) if (!copies.has(copy)) copy.detach();
-    this.#wait.wake();
+    this.#loop.wake();
   }
 
   close(): void {
-    this.#isClosed = true;
     this.#copies = new Set();
-    this.#wait.close();
+    this.#tasks.cancel();
     for (const fetcher of this.#fetchers.values()) fetcher.close();
     this.#fetching?.close();
     this.#asking?.close();
@@ -69,23 +68,21 @@ export class CopyRouter {
     return [...this.#copies].filter(({ problems }) => problems.failure === undefined);
   }
 
-  async #run(): Promise<void> {
-    while (!this.#isClosed) {
-      const running = this.#running();
-      const waiting = running.filter(({ link }) => link === undefined);
-      const dueAt = waiting.reduce((at, { problems }) => Math.min(at, problems.retryAt), this.#refreshAt);
-      const now = this.#now;
-      if (running.length === 0 || now < dueAt) {
-        await this.#wait.untilWoken(running.length === 0 ? Infinity : Math.ceil(dueAt - now));
-        continue;
-      }
-      const isRefresh = now >= this.#refreshAt;
-      if (isRefresh) this.#refreshAt = now + refreshMs;
-      const isDue = ({ link, problems }: PartitionCopy): boolean =>
-        link === undefined ? problems.retryAt <= now : isRefresh;
-      await this.#route(running.filter(isDue), isRefresh);
-      await this.#wait.sleep(intervalMsMin);
-    }
+  async #routeDue(): Promise<number> {
+    const running = this.#running();
+    const waiting = running.filter(({ link }) => link === undefined);
+    const dueAt = waiting.reduce((at, { problems }) => Math.min(at, problems.retryAt), this.#refreshAt);
+    const now = this.#now;
+    if (running.length === 0) return Infinity;
+    if (now < dueAt) return Math.ceil(dueAt - now);
+    const isRefresh = now >= this.#refreshAt;
+    if (isRefresh) this.#refreshAt = now + refreshMs;
+    const isDue = ({ link, problems }: PartitionCopy): boolean =>
+      link === undefined ? problems.retryAt <= now : isRefresh;
+    await this.#route(running.filter(isDue), isRefresh);
+    // A wake must not shorten this pause.
+    await this.#tasks.sleep(intervalMsMin);
+    return 0;
   }
 
   async #route(copies: readonly PartitionCopy[], isRefresh: boolean): Promise<void> {
@@ -113,7 +110,7 @@ export class CopyRouter {
     this.#asking ??= await this.#open(false);
     this.#fetching ??= await this.#open(true);
     // The closed clusters reject the request that follows.
-    if (this.#isClosed) this.close();
+    if (this.#tasks.isStopped) this.close();
     return { asking: this.#asking, fetching: this.#fetching };
   }
 
@@ -137,7 +134,7 @@ export class CopyRouter {
     const known = this.#fetchers.get(addressOf(endpoint));
     if (known !== undefined && !known.hasEnded) return known;
     for (const [address, { hasEnded }] of this.#fetchers) if (hasEnded) this.#fetchers.delete(address);
-    const onDetached = (): void => this.#wait.wake();
+    const onDetached = (): void => this.#loop.wake();
     const fetcher = new SourceFetcher({
       context: this.#context,
       clusters,

@@ -45,7 +45,7 @@ export class FinalEnd {
     )
       return writer.isCommitted;
     if (state.kind !== 'asking' && this.#context.writesInFlight(leader) === 0)
-      void this.#ask({ attempt, link, end: writer.end });
+      this.#context.tasks.run(() => this.#ask({ attempt, link, end: writer.end }));
     return false;
   }
 

@@ -59,11 +59,10 @@ export class MirrorCopies implements MirrorWorker {
   /** By the name of the mirror. Only a mirror that copies on this broker has one. */
   readonly #routers = new Map<string, RunningRouter>();
   #isUpdateDue = false;
-  #isClosed = false;
 
   constructor(options: MirrorCopiesOptions) {
     this.#options = options;
-    const load = new CopyLoad(options.replicas, options.ports.timers);
+    const load = new CopyLoad(options.replicas, options.ports.timers, options.tasks);
     this.#context = { ...options, load, tally: this.tally };
     this.#scheduleUpdate();
   }
@@ -113,7 +112,6 @@ export class MirrorCopies implements MirrorWorker {
   }
 
   close(): void {
-    this.#isClosed = true;
     for (const { router } of this.#routers.values()) router.close();
     this.#routers.clear();
   }
@@ -126,7 +124,7 @@ export class MirrorCopies implements MirrorWorker {
   }
 
   #updateIfDue(): void {
-    if (!this.#isUpdateDue || this.#isClosed) return;
+    if (!this.#isUpdateDue || this.#options.tasks.isStopped) return;
     this.#isUpdateDue = false;
     this.tally.keepOnly((name) => mirrorNamed(this.#options.image(), name) !== undefined);
     const workloads = this.#updatePartitions();

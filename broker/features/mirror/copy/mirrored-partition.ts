@@ -20,6 +20,7 @@ import { FinalEnd } from './final-end.ts';
 import { MissingRecordsWatch } from './missing-records.ts';
 import { PartitionCopy } from './partition-copy.ts';
 import { noFailure, noProblem } from '../rules/outcomes.ts';
+import { timedOut } from '../../../../common/flow/tasks.ts';
 
 /** A fetch that takes longer is reported. A copy that was not at the source's end for this time is not current. */
 const silenceMsMax = 10_000;
@@ -91,13 +92,14 @@ export class MirroredPartition {
     const { link, layout, writer } = this.copy;
     if (layout.hasEnded) return writer.end;
     if (link === undefined) return undefined;
-    const end = Promise.withResolvers<number | undefined>();
-    const timer = this.#context.ports.timers.after(sourceEndMsMax, () => end.resolve(undefined));
-    link.questions.offsetAt(link.place, latestTimestamp).then(
-      ({ offset }) => end.resolve(offset),
-      (error: unknown) => (error instanceof KafkaClientError ? end.resolve(undefined) : end.reject(error)),
-    );
-    return end.promise.finally(() => timer.cancel());
+    try {
+      const asked = link.questions.offsetAt(link.place, latestTimestamp);
+      const end = await this.#context.tasks.withTimeout(asked, sourceEndMsMax);
+      return end === timedOut ? undefined : end.offset;
+    } catch (error) {
+      if (error instanceof KafkaClientError) return undefined;
+      throw error;
+    }
   }
 
   /** Appends the reset marker if the phase needs it. A failed attempt is repeated by a later call. */

@@ -49,7 +49,7 @@ export class MissingRecordsWatch {
     if (sourceStart >= wholeFrom(this.#context, this.#copy)) {
       this.#ranges = [];
       this.#question = notAsked;
-    } else if (isChecked && this.#isDue) void this.#ask(link, sourceStart);
+    } else if (isChecked && this.#isDue) this.#context.tasks.run(() => this.#ask(link, sourceStart));
   }
 
   get #isDue(): boolean {

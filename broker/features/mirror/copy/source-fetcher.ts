@@ -28,7 +28,7 @@ import { sourceProblem } from '../source/source-problem.ts';
 import type { CopyContext } from './copy-context.ts';
 import type { PartitionCopy } from './partition-copy.ts';
 import { SourceQuestions } from './source-questions.ts';
-import { WakeableWait } from './wakeable-wait.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import {
   copyFetchFields,
   foldStampOf,
@@ -97,24 +97,25 @@ export class SourceFetcher {
   readonly #session = new SourceSession(partitionBytesMax);
   /** A partition that has got records moves to the end. So each one is the first of a fetch in its turn. */
   readonly #copies = new Map<SourcePlace, PartitionCopy>();
-  readonly #wait: WakeableWait;
+  readonly #tasks: Tasks;
+  /** Ends the wait of `#untilWoken`. */
+  #wake: (() => void) | undefined;
   readonly #limits = new FetchLimits();
   readonly #unserved = new UnservedPartitions();
   readonly #pace = new FetchPace();
   /** The time at which the fetch in flight was sent. */
   #pendingSince: number | undefined;
-  #hasEnded = false;
   #isCaudal = false;
 
   constructor(options: FetcherOptions) {
     this.#options = options;
     this.#questions = new SourceQuestions(options.clusters.asking, options.endpoint);
-    this.#wait = new WakeableWait(options.context.ports.timers);
-    void this.#run();
+    this.#tasks = options.context.tasks.child('fetcher');
+    this.#tasks.run(() => this.#run());
   }
 
   get hasEnded(): boolean {
-    return this.#hasEnded;
+    return this.#tasks.isStopped;
   }
 
   get #now(): number {
@@ -128,20 +129,19 @@ export class SourceFetcher {
       usesTopicId: () => this.#session.usesIds,
       isCaudal: () => this.#isCaudal,
       pendingSince: () => this.#pendingSince,
-      wake: () => this.#wait.wake(),
+      wake: () => this.#wake?.(),
       onDetached: () => {
         this.#copies.delete(place);
         this.#options.onDetached();
       },
     });
     this.#copies.set(place, copy);
-    this.#wait.wake();
+    this.#wake?.();
   }
 
   /** The caller closes the connections. */
   close(): void {
-    this.#hasEnded = true;
-    this.#wait.close();
+    this.#tasks.cancel();
     for (const copy of this.#copies.values()) copy.detach();
   }
 
@@ -151,13 +151,17 @@ export class SourceFetcher {
     try {
       connection = await clusters.fetching.at(endpoint);
       this.#isCaudal = connection.serves(describeMirrorsApi);
-      while (!this.#hasEnded) await this.#fetchOnce(connection);
+      while (!this.#tasks.isStopped) await this.#fetchOnce(connection);
     } catch (error) {
       const problem = sourceProblem(error);
-      this.#hasEnded = true;
+      this.#tasks.cancel();
       connection?.close();
       for (const copy of this.#copies.values()) copy.retry(problem);
     }
+  }
+
+  async #untilWoken(ms: number): Promise<void> {
+    await this.#tasks.withTimeout(new Promise<void>((resolve) => (this.#wake = resolve)), ms);
   }
 
   /** Returns the fetch offsets of the partitions that can take records now. */
@@ -174,15 +178,14 @@ export class SourceFetcher {
   async #fetchOnce(connection: Connection): Promise<void> {
     const { context, rate } = this.#options;
     const { load } = context;
-    if (this.#copies.size === 0) return this.#wait.untilWoken(Infinity);
-    if (load.isDiskBehind) return this.#wait.sleep(diskWaitMs);
-    const rateWaitMs = rate.waitMs(this.#now);
-    if (rateWaitMs > 0) return this.#wait.sleep(rateWaitMs);
-    if (load.areFollowersBehind) await this.#wait.untilWoken(localWaitMs);
+    if (this.#copies.size === 0) return this.#untilWoken(Infinity);
+    const pauseMs = load.isDiskBehind ? diskWaitMs : rate.waitMs(this.#now);
+    if (pauseMs > 0) return void (await this.#tasks.sleep(pauseMs));
+    if (load.areFollowersBehind) await this.#untilWoken(localWaitMs);
     let wanted = this.#wanted();
     // Some partitions are left out, and the others have nothing to fetch. The source would answer at once, so the fetcher waits itself.
     if (wanted.size < this.#copies.size && !this.#hasBacklog(wanted)) {
-      await this.#wait.untilWoken(localWaitMs);
+      await this.#untilWoken(localWaitMs);
       wanted = this.#wanted();
     }
     if (wanted.size === 0) return;
@@ -314,6 +317,6 @@ export class SourceFetcher {
       tookMs: this.#now - askedAt,
     };
     const pauseMs = this.#pace.onFinished(finished, () => this.#hasBacklog(wanted));
-    if (pauseMs > 0) await this.#wait.sleep(pauseMs);
+    if (pauseMs > 0) await this.#tasks.sleep(pauseMs);
   }
 }

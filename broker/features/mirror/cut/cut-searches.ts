@@ -4,7 +4,8 @@
 import type { Cluster } from '../../../../client/cluster.ts';
 import { ApiError, KafkaClientError } from '../../../../client/errors.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
-import { sleep, type TimerHandle } from '../../../../common/port/timers.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
+import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   type SurveyMirrorRequest,
@@ -28,7 +29,7 @@ import { readCopiesAtSource, readSourceTopic, type SourceTopicFacts } from './so
 import { noFailure } from '../rules/outcomes.ts';
 
 export interface CutSearchesOptions
-  extends Pick<CopyContext, 'ports' | 'replicas' | 'reads' | 'lookUps' | 'tiered'> {
+  extends Pick<CopyContext, 'ports' | 'tasks' | 'replicas' | 'reads' | 'lookUps' | 'tiered'> {
   readonly image: () => MetadataImage;
   readonly clusterId: string;
   readonly logCuts: LogCuts;
@@ -61,12 +62,13 @@ class PlanSearches {
   readonly #topics = new Map<string, Promise<SourceTopicFacts>>();
   #source: Promise<Cluster> | undefined;
   #copies: ReturnType<typeof readCopiesAtSource> | undefined;
-  #isClosed = false;
+  readonly #tasks: Tasks;
   expiry: TimerHandle | undefined;
 
   constructor(options: CutSearchesOptions, mirror: MirrorImage) {
     this.#options = options;
     this.#mirror = mirror;
+    this.#tasks = options.tasks.child('cut-search');
   }
 
   /** Begins the search if necessary. Returns undefined until it has ended. */
@@ -86,15 +88,16 @@ class PlanSearches {
     if (takesNoWrites && !this.#options.replicas.store.pollDurable(stored, highWatermark)) return undefined;
     this.#results.set(leader, 'searching');
     const place = { topicId: topic.id, index: partition, leaderEpoch: leader.leaderEpoch, failure };
-    void this.#limit
-      .run(() => this.#search(topic, leader))
-      .then((found) => this.#results.set(leader, surveyMirrorResponseCut({ ...found, ...place })));
+    this.#tasks.run(async () => {
+      const found = await this.#limit.run(() => this.#search(topic, leader));
+      this.#results.set(leader, surveyMirrorResponseCut({ ...found, ...place }));
+    });
     return undefined;
   }
 
   async #search(topic: HostedTopic, leader: PartitionLeader): Promise<Partial<SurveyMirrorResponseCut>> {
     for (let attempt = 1; ; attempt++) {
-      if (this.#isClosed || leader.hasEnded)
+      if (this.#tasks.isStopped || leader.hasEnded)
         return { cause: 'no-leader', message: 'Its leader has changed.' };
       try {
         return await this.#attempt(topic, leader);
@@ -104,7 +107,7 @@ class PlanSearches {
         const isFinal = attempt === attemptsMax || isMissingTopic(error);
         if (isFinal || !(error instanceof KafkaClientError)) return sourceProblem(error);
         this.#topics.delete(topic.name);
-        await sleep(this.#options.ports.timers, retryMs);
+        await this.#tasks.sleep(retryMs);
       }
     }
   }
@@ -123,7 +126,7 @@ class PlanSearches {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#tasks.cancel();
     this.expiry?.cancel();
     // The searches have reported a failure to open it.
     void Promise.allSettled([this.#source?.then((source) => source.close())]);
@@ -134,7 +137,6 @@ export class CutSearches {
   readonly #options: CutSearchesOptions;
   /** By the name of the mirror and the id of the plan, oldest first. */
   readonly #plans = new Map<string, PlanSearches>();
-  #isClosed = false;
 
   constructor(options: CutSearchesOptions) {
     this.#options = options;
@@ -142,15 +144,15 @@ export class CutSearches {
 
   /** Returns the results of the searches that have ended. */
   found({ name, cutPlanId, cutTopics, storesLayouts }: SurveyMirrorRequest): SurveyMirrorResponseCut[] {
-    const { image, replicas, ports } = this.#options;
+    const { image, replicas, tasks } = this.#options;
     const mirror = mirrorNamed(image(), name);
-    if (mirror === undefined || this.#isClosed) return [];
+    if (mirror === undefined || tasks.isStopped) return [];
     const key = `${name} ${cutPlanId}`;
     const plan = this.#plans.get(key) ?? new PlanSearches(this.#options, mirror);
     this.#plans.set(key, plan);
     if (this.#plans.size > plansMax) this.#forget(this.#plans.keys().next().value!);
     plan.expiry?.cancel();
-    plan.expiry = ports.timers.after(planKeptMs, () => this.#forget(key));
+    plan.expiry = tasks.after(planKeptMs, () => this.#forget(key));
     return cutTopics
       .flatMap((topicName) => replicas.visibleTopicByName(topicName) ?? [])
       .flatMap((topic) =>
@@ -171,7 +173,6 @@ export class CutSearches {
   }
 
   close(): void {
-    this.#isClosed = true;
     for (const key of this.#plans.keys()) this.#forget(key);
   }
 }

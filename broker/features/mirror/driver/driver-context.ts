@@ -9,9 +9,11 @@ import type { BrokerPorts } from '../../../ports.ts';
 import type { BrokerCalls } from '../../../host/broker-calls.ts';
 import type { ControllerGate } from '../../../host/controller/controller-gate.ts';
 import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 
 export interface DriverContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
+  readonly tasks: Tasks;
   readonly brokerId: BrokerId;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly controller: ControllerGate;

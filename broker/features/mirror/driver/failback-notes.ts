@@ -15,6 +15,7 @@ import type { MirrorSources } from '../source/mirror-sources.ts';
 import { sourceProblem } from '../source/source-problem.ts';
 import { readAcls, readReverseMirrors } from '../sync/source-reads.ts';
 import { inTurns } from '../sync/sync-pass.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 
 export interface FailbackQuestion {
   readonly image: MetadataImage;
@@ -22,6 +23,7 @@ export interface FailbackQuestion {
   readonly clusterId: string;
   readonly topics: readonly string[];
   readonly timers: Timers;
+  readonly tasks: Tasks;
   /** True if the person has Alter on the cluster. */
   readonly mayDeleteAcls: boolean;
 }
@@ -65,13 +67,14 @@ export async function failbackNotes(
   sources: Pick<MirrorSources, 'open'>,
   question: FailbackQuestion,
 ): Promise<AccessPlan> {
-  const { image, mirror, timers } = question;
+  const { image, mirror, tasks } = question;
   if (image.acls.byId.size === 0 && [...scramCredentialsIn(image.keyed)].length === 0) return unlisted();
   let plan = unlisted();
-  let source: Cluster | undefined;
-  const timer = timers.after(readMsMax, () => source?.close());
+  const reading = tasks.child('failback-notes');
   try {
-    source = await sources.open(mirror, 'sync');
+    const source = await sources.open(mirror, 'sync');
+    // The connections close at the time limit, at the end of the reads, or at the stop of the broker.
+    void reading.sleep(readMsMax).then(() => source.close());
     plan = await aclNotes(source, question);
     plan.notes.push(...(await userNotes(source, question)));
   } catch (error) {
@@ -79,8 +82,7 @@ export async function failbackNotes(
       `Not all ACLs and users were compared. Those that this plan does not name stay, so run \`caudal compare\`. ${sourceProblem(error).message}`,
     );
   } finally {
-    timer.cancel();
-    source?.close();
+    reading.cancel();
   }
   return plan;
 }

@@ -15,7 +15,6 @@ import { MirrorWatch } from './mirror-watch.ts';
 export class MirrorDriver implements MirrorWorker {
   readonly #context: DriverContext;
   readonly #watches = new Map<string, MirrorWatch>();
-  #isClosed = false;
 
   constructor(context: DriverContext) {
     this.#context = context;
@@ -52,7 +51,7 @@ export class MirrorDriver implements MirrorWorker {
   }
 
   #update(name: string): void {
-    if (this.#isClosed) return;
+    if (this.#context.tasks.isStopped) return;
     if (mirrorNamed(this.#context.metadata.image(), name) === undefined) {
       this.#watches.get(name)?.close();
       this.#watches.delete(name);
@@ -60,8 +59,6 @@ export class MirrorDriver implements MirrorWorker {
   }
 
   close(): void {
-    this.#isClosed = true;
-    for (const watch of this.#watches.values()) watch.close();
     this.#watches.clear();
     this.#context.calls.close();
   }

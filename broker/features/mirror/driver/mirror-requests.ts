@@ -13,7 +13,7 @@ import {
   describeMirrorsResponse,
   type DescribeMirrorsResponse,
 } from '../../../../common/protocol/generated/describe-mirrors.ts';
-import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
+import { timedOut } from '../../../../common/flow/tasks.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { failingTopics, isRecovery, topicsToSearch } from '../rules/controller/cut/cut-selection.ts';
 import { decideMirrorRequest } from '../rules/controller/mirror-request.ts';
@@ -29,7 +29,8 @@ import type { MirrorDriver } from './mirror-driver.ts';
 import { featureRules } from '../../../core/controller/feature-rules.ts';
 import { wholeMirror } from '../rules/outcomes.ts';
 
-export interface MirrorRequestsOptions extends Pick<DriverContext, 'ports' | 'metadata' | 'controller'> {
+export interface MirrorRequestsOptions
+  extends Pick<DriverContext, 'ports' | 'tasks' | 'metadata' | 'controller'> {
   readonly driver: MirrorDriver;
   readonly configs: ConfigCache;
   /** Ids of the nodes that may become the active controller. */
@@ -124,16 +125,11 @@ export class MirrorRequests {
 
   /** Each address of the source cluster has a timeout of its own, so this limits their sum. */
   async #probe(mirror: MirrorImage): ReturnType<MirrorSources['probe']> {
-    const { sources, ports } = this.#options;
+    const { sources, tasks } = this.#options;
     const addresses = mirror.settings.get('bootstrap.servers');
     const message = `The source cluster at ${addresses} has not answered within ${sourceCheckMsMax / 1000} s.`;
-    const late = Promise.withResolvers<MirrorProblem>();
-    const timer = ports.timers.after(sourceCheckMsMax, () =>
-      late.resolve({ cause: 'source-unreachable', message }),
-    );
-    const found = await Promise.race([sources.probe(mirror), late.promise]);
-    timer.cancel();
-    return found;
+    const found = await tasks.withTimeout(sources.probe(mirror), sourceCheckMsMax);
+    return found === timedOut ? { cause: 'source-unreachable', message } : found;
   }
 
   /** Rejects with ProposalError. */
@@ -156,11 +152,12 @@ export class MirrorRequests {
     plan: AlterMirrorResponse,
     mayDeleteAcls: boolean,
   ): Promise<AlterMirrorResponse> {
-    const { metadata, sources, clusterId, ports } = this.#options;
+    const { metadata, sources, clusterId, ports, tasks } = this.#options;
     const image = metadata.image();
     const mirror = mirrorNamed(image, name);
     if (mirror === undefined) return plan;
-    const question = { image, mirror, clusterId, topics: plan.topics, timers: ports.timers, mayDeleteAcls };
+    const { topics } = plan;
+    const question = { image, mirror, clusterId, topics, timers: ports.timers, tasks, mayDeleteAcls };
     return { ...plan, ...(await failbackNotes(sources, question)) };
   }
 

@@ -35,7 +35,7 @@ export class MirrorSurvey {
 
   /** Resolves when all brokers have answered, or after `waitMs` with the last answer of those that are late. */
   async run(waitMs: number): Promise<MirrorReports> {
-    const { metadata, brokerId, ports } = this.#context;
+    const { metadata, brokerId, tasks } = this.#context;
     const serving = metadata
       .image()
       .brokers.values()
@@ -48,10 +48,7 @@ export class MirrorSurvey {
       const request = this.#ask(id).finally(() => this.#inFlight.delete(id));
       this.#inFlight.set(id, request);
     }
-    const late = Promise.withResolvers<void>();
-    const timer = ports.timers.after(waitMs, late.resolve);
-    await Promise.race([Promise.all(Array.from(asked, async (id) => this.#inFlight.get(id))), late.promise]);
-    timer.cancel();
+    await tasks.withTimeout(Promise.all(Array.from(asked, async (id) => this.#inFlight.get(id))), waitMs);
     this.lastReports = new MirrorReports([...this.#answers.values()]);
     return this.lastReports;
   }

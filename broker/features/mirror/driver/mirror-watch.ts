@@ -4,7 +4,7 @@
 // Everything that a promotion or a failover needs is in the metadata. So a new controller simply goes on. It only starts the time limit of
 // the phase `holding` again.
 
-import type { TimerHandle } from '../../../../common/port/timers.ts';
+import type { Loop, Tasks } from '../../../../common/flow/tasks.ts';
 import { isMirrorFailure } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import { isUrgent, pauseBeforeSurvey, StepTiming, type SurveyPause } from '../rules/control/step-timing.ts';
 import { decideMirrorStep } from '../rules/controller/mirror-step.ts';
@@ -18,22 +18,20 @@ import { MirrorSurvey } from './mirror-survey.ts';
 /** The time for which a step waits for the slowest broker. */
 const answerWaitMs = 100;
 
-type WatchState =
-  | { readonly kind: 'waiting'; readonly timer: TimerHandle; readonly pace: SurveyPause['pace'] }
-  | { readonly kind: 'stepping' }
-  | { readonly kind: 'closed' };
-
 export class MirrorWatch {
   readonly #context: DriverContext;
   readonly #name: string;
   #survey: MirrorSurvey | undefined;
   readonly #timing = new StepTiming();
-  #state: WatchState = { kind: 'stepping' };
+  readonly #tasks: Tasks;
+  readonly #loop: Loop;
+  #pace: SurveyPause['pace'] = 'slow';
 
   constructor(context: DriverContext, name: string) {
     this.#context = context;
     this.#name = name;
-    this.#schedule();
+    this.#tasks = context.tasks.child('watch');
+    this.#loop = this.#tasks.repeat(this.#nextPauseMs(), () => this.#step().then(() => this.#nextPauseMs()));
   }
 
   get lastReports(): MirrorReports | undefined {
@@ -55,23 +53,17 @@ export class MirrorWatch {
 
   /** Call it when the topic has changed, so that a promotion or a failover does not wait for the slow interval. */
   onTopic(topic: TopicOfMirror): void {
-    if (this.#state.kind !== 'waiting' || this.#state.pace === 'quick' || !isUrgent(topic)) return;
-    this.#state.timer.cancel();
-    this.#schedule();
+    if (this.#pace === 'slow' && isUrgent(topic)) this.#loop.wake(this.#nextPauseMs());
   }
 
   #topics(): TopicOfMirror[] {
     return topicsOfMirror(this.#context.metadata.image().topics.visibleByName.values(), this.#name);
   }
 
-  #schedule(): void {
-    if (this.#state.kind === 'closed') return;
+  #nextPauseMs(): number {
     const { pace, pauseMs } = pauseBeforeSurvey(this.#topics());
-    const timer = this.#context.ports.timers.after(pauseMs, () => {
-      this.#state = { kind: 'stepping' };
-      void this.#step().then(() => this.#schedule());
-    });
-    this.#state = { kind: 'waiting', timer, pace };
+    this.#pace = pace;
+    return pauseMs;
   }
 
   async #step(): Promise<void> {
@@ -85,7 +77,7 @@ export class MirrorWatch {
     const reports = await this.survey(answerWaitMs);
     const image = metadata.image();
     const mirror = mirrorNamed(image, this.#name);
-    if (this.#state.kind === 'closed' || mirror === undefined || !isActiveController()) return;
+    if (this.#tasks.isStopped || mirror === undefined || !isActiveController()) return;
     const topics = this.#topics();
     this.#survey!.finalOffsetsAttempt = attemptForFinalOffsets(topics, reports);
     const step = this.#timing.nextStep({ image, mirror, topics, reports }, ports.clock.monotonic());
@@ -136,7 +128,6 @@ export class MirrorWatch {
   }
 
   close(): void {
-    if (this.#state.kind === 'waiting') this.#state.timer.cancel();
-    this.#state = { kind: 'closed' };
+    this.#tasks.cancel();
   }
 }

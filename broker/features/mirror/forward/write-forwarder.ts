@@ -12,7 +12,7 @@
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { MonotonicMs } from '../../../../common/base/brand.ts';
-import type { TimerHandle } from '../../../../common/port/timers.ts';
+import type { Loop, Tasks } from '../../../../common/flow/tasks.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type {
   SurveyMirrorRequest,
@@ -51,6 +51,7 @@ import { type OutgoingWrite, SourceWriter } from './source-writer.ts';
 
 export interface WriteForwarderOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'crc32c' | 'logger'>;
+  readonly tasks: Tasks;
   readonly image: () => MetadataImage;
   readonly sources: Pick<MirrorSources, 'open'>;
   /** True if the copy of the partition runs, and is near the end of the source cluster's log. */
@@ -127,11 +128,11 @@ export class WriteForwarder implements MirrorWorker {
   readonly #writers = new Map<string, OpenWriter>();
   readonly #counts = new Map<string, ForwardCounts>();
   #bytes = 0;
-  #sweepTimer: TimerHandle | undefined;
-  #isClosed = false;
+  readonly #sweeps: Loop;
 
   constructor(options: WriteForwarderOptions) {
     this.#options = options;
+    this.#sweeps = options.tasks.repeat(Infinity, () => this.#sweep());
   }
 
   /** The number of writes that the source cluster may still store. A promotion reads that cluster's end offset only when it is 0. */
@@ -153,7 +154,7 @@ export class WriteForwarder implements MirrorWorker {
 
   #obstacleFor(leader: PartitionLeader, header: ProducerBatch): WriteFailure | undefined {
     const { producerId } = header;
-    if (this.#isClosed) return notLeader;
+    if (this.#options.tasks.isStopped) return notLeader;
     if (producerId >= 0 && !isForwardableProducerId(producerId)) {
       const errorMessage = `the write of producer ${producerId} cannot be forwarded: its id is not from this cluster. Another mirror may have forwarded it already`;
       return { errorCode: errorCode.POLICY_VIOLATION, errorMessage };
@@ -183,7 +184,7 @@ export class WriteForwarder implements MirrorWorker {
     partition.unanswered.add(write);
     if (firstAttempt === undefined) this.#send(partition, write, this.#writerOf(mirror), client);
     else timers.atEndOfTurn(() => this.#acknowledgeCommitted(partition));
-    this.#sweepTimer ??= timers.after(sweepMs, () => this.#sweep());
+    this.#sweeps.wake(sweepMs);
   }
 
   #send(partition: LeaderWrites, write: PendingWrite, writer: SourceWriter, client: ClientWrite): void {
@@ -295,9 +296,8 @@ export class WriteForwarder implements MirrorWorker {
     return open.writer;
   }
 
-  #sweep(): void {
-    const { clock, timers } = this.#options.ports;
-    const now = clock.monotonic();
+  #sweep(): number {
+    const now = this.#options.ports.clock.monotonic();
     for (const partition of this.#partitions.values()) {
       // A new leader learns the end of the source without a change of its partition.
       this.#acknowledgeCommitted(partition);
@@ -309,7 +309,7 @@ export class WriteForwarder implements MirrorWorker {
     }
     this.#closeWriters(({ usedAt }) => now - usedAt > idleMs);
     const isIdle = this.#partitions.size + this.#writers.size === 0;
-    this.#sweepTimer = isIdle ? undefined : timers.after(sweepMs, () => this.#sweep());
+    return isIdle ? Infinity : sweepMs;
   }
 
   #expire(partition: LeaderWrites, write: PendingWrite): void {
@@ -358,8 +358,6 @@ export class WriteForwarder implements MirrorWorker {
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#sweepTimer?.cancel();
     for (const partition of this.#partitions.values()) {
       for (const write of partition.unanswered) this.#fail(partition, write, notLeader);
       partition.leader.fetches.remove(partition);

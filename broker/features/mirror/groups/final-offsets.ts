@@ -10,7 +10,6 @@
 // See `docs/internals/mirror.md#phases`.
 
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
-import { sleep } from '../../../../common/port/timers.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { GroupMachine } from '../../../core/group/group-machine.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
@@ -52,7 +51,8 @@ export class FinalOffsets {
   /** Starts a pass, unless one runs or nothing is missing. */
   copyMissing(): void {
     const incomplete = activeMachines(this.#dependencies).filter((one) => !this.#progress.isComplete(one));
-    if (incomplete.length > 0 && this.#progress.isIdle) void this.#runPass(incomplete);
+    if (incomplete.length > 0 && this.#progress.isIdle)
+      this.#source.tasks.run(() => this.#runPass(incomplete));
   }
 
   /** The partitions of `__consumer_offsets` on this broker in which the final offsets of all groups are committed. */
@@ -71,7 +71,7 @@ export class FinalOffsets {
     } catch (error) {
       this.problem = sourceProblem(error);
     }
-    if (this.problem !== undefined) await sleep(this.#dependencies.timers, retryMs);
+    if (this.problem !== undefined) await this.#source.tasks.sleep(retryMs);
     this.#progress.endPass();
   }
 

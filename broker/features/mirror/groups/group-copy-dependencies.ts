@@ -8,6 +8,7 @@ import type { GroupMachine } from '../../../core/group/group-machine.ts';
 import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
 import type { MirrorSources } from '../source/mirror-sources.ts';
 import type { CopierDependencies } from './offset-copier.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 
 export interface GroupCopyDependencies extends CopierDependencies {
   readonly groups: Pick<CoordinatorHost, 'machineOf' | 'shards' | 'partitionOf'>;
@@ -15,6 +16,7 @@ export interface GroupCopyDependencies extends CopierDependencies {
   readonly config: () => BrokerConfig;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly tasks: Tasks;
   readonly logger: Logger;
 }
 

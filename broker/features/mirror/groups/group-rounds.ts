@@ -8,7 +8,6 @@
 
 import type { KafkaClientError } from '../../../../client/errors.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
-import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type { SurveyMirrorResponseGroup } from '../../../../common/protocol/generated/survey-mirror.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import { isOverdue } from '../rules/groups/offset-copy.ts';
@@ -47,12 +46,11 @@ export class GroupRounds {
   readonly #dependencies: GroupCopyDependencies;
   readonly #source: GroupSource;
   readonly #tracks = new Map<string, GroupTrack>();
-  #timer: TimerHandle | undefined;
 
   constructor(dependencies: GroupCopyDependencies, source: GroupSource) {
     this.#dependencies = dependencies;
     this.#source = source;
-    this.#timer = dependencies.timers.after(0, () => void this.#run());
+    source.tasks.repeat(0, () => this.#run());
   }
 
   /** Leaves out the groups that have nothing to do with the topics of the mirror. */
@@ -62,21 +60,15 @@ export class GroupRounds {
         yield report;
   }
 
-  close(): void {
-    this.#timer?.cancel();
-  }
-
-  async #run(): Promise<void> {
-    const { clock, timers } = this.#dependencies;
+  async #run(): Promise<number> {
+    const { clock } = this.#dependencies;
     const source = this.#source;
     const beganMs = clock.monotonic();
     const topics = source.topics(({ mirror }) => mirror?.phase !== 'paused');
     const isIdle = topics.size === 0 || activeMachines(this.#dependencies).length === 0;
     if (isIdle) this.#forget();
     else this.problem = await this.#round(topics);
-    if (source.isClosed) return;
-    const pauseMs = pauseAfterRound(source.settings.syncIntervalMs, beganMs, clock.monotonic());
-    this.#timer = timers.after(isIdle ? idleMs : pauseMs, () => void this.#run());
+    return isIdle ? idleMs : pauseAfterRound(source.settings.syncIntervalMs, beganMs, clock.monotonic());
   }
 
   #forget(): void {
@@ -127,7 +119,7 @@ export class GroupRounds {
     };
     let lasting: KafkaClientError | undefined;
     for (const chunk of chunksOf(due)) {
-      if (source.isClosed) break;
+      if (source.tasks.isStopped) break;
       const order = { questions: chunk.map(questionOf), topics, needsStable: false };
       for (const [groupId, copy] of await copyGroups(this.#dependencies, coordinators, order)) {
         this.#record(groupId, copy);

@@ -8,24 +8,23 @@ import { SourceContact } from '../rules/groups/source-contact.ts';
 import { type MirrorSettings, mirrorSettingsOf } from '../rules/mirror-settings.ts';
 import type { GroupCopyDependencies } from './group-copy-dependencies.ts';
 import { SourceCoordinators } from './source-coordinators.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 
 /** It is replaced when a setting of the mirror changes. */
 export class GroupSource {
   readonly mirror: MirrorImage;
   readonly settings: MirrorSettings;
   readonly contact: SourceContact = new SourceContact();
+  /** Owns all work for the groups of this mirror. */
+  readonly tasks: Tasks;
   readonly #dependencies: GroupCopyDependencies;
   #opening: Promise<SourceCoordinators> | undefined;
-  #isClosed = false;
 
   constructor(dependencies: GroupCopyDependencies, mirror: MirrorImage) {
     this.#dependencies = dependencies;
+    this.tasks = dependencies.tasks.child('groups');
     this.mirror = mirror;
     this.settings = mirrorSettingsOf(mirror.settings);
-  }
-
-  get isClosed(): boolean {
-    return this.#isClosed;
   }
 
   /** Returns the topics of the mirror that are not promoted or stopped, by name. */
@@ -44,7 +43,7 @@ export class GroupSource {
 
   /** Rejects with a KafkaClientError. */
   coordinators(): Promise<SourceCoordinators> {
-    if (this.#isClosed) return Promise.reject(new ClientClosedError());
+    if (this.tasks.isStopped) return Promise.reject(new ClientClosedError());
     if (this.#opening !== undefined) return this.#opening;
     const opening = this.#dependencies.sources
       .open(this.mirror, 'groups')
@@ -64,7 +63,7 @@ export class GroupSource {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.tasks.cancel();
     this.disconnect();
   }
 }

@@ -1,7 +1,6 @@
 // The work of a broker for the groups of all mirrors: it copies their offsets, and decides when their members may start here. Each broker
 // does that for the groups that it coordinates.
 
-import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type {
   SurveyMirrorRequest,
   SurveyMirrorResponse,
@@ -43,12 +42,11 @@ const tickMs = 500;
 export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
   readonly #dependencies: GroupCopyDependencies & GroupWorkerDependencies;
   readonly #mirrors = new Map<string, MirrorGroups>();
-  #timer: TimerHandle;
 
   constructor(dependencies: GroupWorkerDependencies) {
     this.#dependencies = { ...dependencies, store: new OffsetStore(dependencies) };
     this.#reconcile();
-    this.#timer = dependencies.timers.after(0, () => this.#tick());
+    dependencies.tasks.repeat(0, () => this.#tick());
   }
 
   onMetadata({ configs, topics }: MetadataDelta): void {
@@ -96,7 +94,6 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
   }
 
   close(): void {
-    this.#timer.cancel();
     for (const mirror of this.#mirrors.values()) closeMirror(mirror);
   }
 
@@ -120,9 +117,8 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
     }
   }
 
-  #tick(): void {
-    const { timers, image, internalTopics } = this.#dependencies;
-    this.#timer = timers.after(tickMs, () => this.#tick());
+  #tick(): number {
+    const { image, internalTopics } = this.#dependencies;
     for (const { source, waiting, finals } of this.#mirrors.values()) {
       waiting.forgetIdle();
       for (const [attempt, final] of finals) if (final.topics().size === 0) finals.delete(attempt);
@@ -130,11 +126,11 @@ export class MirrorGroupWorker implements MirrorWorker, MemberJudge {
       if (!image().topics.visibleByName.has(offsetsTopicName) && source.topics().size > 0)
         void internalTopics.ensure(offsetsTopic);
     }
+    return tickMs;
   }
 }
 
-function closeMirror({ source, rounds, waiting }: MirrorGroups): void {
+function closeMirror({ source, waiting }: MirrorGroups): void {
   source.close();
-  rounds.close();
   waiting.close();
 }

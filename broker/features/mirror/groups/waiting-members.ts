@@ -7,7 +7,6 @@
 // See `docs/internals/mirror.md#groups`.
 
 import { assert } from '../../../../common/base/assert.ts';
-import { sleep } from '../../../../common/port/timers.ts';
 import type { SurveyMirrorResponseGroup } from '../../../../common/protocol/generated/survey-mirror.ts';
 import {
   afterCheck,
@@ -70,13 +69,15 @@ export class WaitingMembers {
   }
 
   judge(groupId: string, topics: readonly string[]): Promise<JoinVerdict> {
-    const { clock, timers } = this.#dependencies;
+    const { clock } = this.#dependencies;
+    const { tasks } = this.#source;
+    if (tasks.isStopped) return Promise.resolve(awaitsCheck);
     const group = this.#groups.get(groupId) ?? newWaitingGroup();
     this.#groups.set(groupId, group);
     group.lastJoinMs = clock.monotonic();
     if (needsNoCheck(group.state, topics, group.lastJoinMs)) return Promise.resolve(mayJoin);
     return new Promise((resolve) => {
-      const timer = timers.after(holdMsMax, () =>
+      const timer = tasks.after(holdMsMax, () =>
         join.answer(this.#givesUpOnSource(groupId, group) ? mayJoin : verdictAtTimeout(group.state)),
       );
       const join: HeldJoin = {
@@ -89,7 +90,7 @@ export class WaitingMembers {
         },
       };
       group.queued.push(join);
-      if (group.activity.kind === 'idle') void this.#checkQueued(groupId, group);
+      if (group.activity.kind === 'idle') tasks.run(() => this.#checkQueued(groupId, group));
     });
   }
 
@@ -153,11 +154,11 @@ export class WaitingMembers {
   }
 
   async #checkQueued(groupId: string, group: WaitingGroup): Promise<void> {
-    const { clock, timers } = this.#dependencies;
+    const { clock } = this.#dependencies;
     while (group.queued.length > 0 && this.#groups.get(groupId) === group) {
       group.activity = { kind: 'pausing' };
       const pauseMs = isHeldBack(group.state) ? group.state.nextCheckMs - clock.monotonic() : 0;
-      if (pauseMs > 0) await sleep(timers, pauseMs);
+      if (pauseMs > 0 && !(await this.#source.tasks.sleep(pauseMs))) break;
       const joins = group.queued.splice(0);
       group.activity = { kind: 'checking', joins };
       group.topics = new Set(joins.flatMap(({ topics }) => topics));

@@ -13,9 +13,9 @@ import type { LogStore } from '../../../log/log-store.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
 import type { RuledLeader, RuledReplica } from '../../../host/replication/partition-rules.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
-import { sleep } from '../../../../common/port/timers.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
-import type { BrokerPorts } from '../../../ports.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
 import { noFailure } from '../rules/outcomes.ts';
 
 const retryMs = 1_000;
@@ -73,14 +73,16 @@ async function cutLog(store: LogStore, stored: StoredPartition, offset: Offset):
 
 export class LogCuts {
   readonly #store: LogStore;
-  readonly #ports: Pick<BrokerPorts, 'logger' | 'timers'>;
+  readonly #logger: Logger;
+  readonly #tasks: Tasks;
   readonly #cutInEpoch = new WeakMap<RuledReplica, number>();
   /** A plan is not stored, and ends with its leader. */
   readonly #planned = new WeakMap<RuledLeader, number | undefined>();
 
-  constructor(store: LogStore, ports: Pick<BrokerPorts, 'logger' | 'timers'>) {
+  constructor(store: LogStore, logger: Logger, tasks: Tasks) {
     this.#store = store;
-    this.#ports = ports;
+    this.#logger = logger;
+    this.#tasks = tasks;
   }
 
   /** Notes the result of the leader's last search for a cut. `offset` is undefined if that cut does not keep the records below it. */
@@ -107,17 +109,17 @@ export class LogCuts {
 
   /** Pauses after a failure, because the cut is then due again. */
   async #cut(replica: RuledReplica, offset: Offset, leaderEpoch: number): Promise<void> {
-    const { logger, timers } = this.#ports;
     const { log } = replica.stored;
     const from = log.logEndOffset;
     try {
       await cutLog(this.#store, replica.stored, offset);
       this.#cutInEpoch.set(replica, leaderEpoch);
-      logger.info('a mirror has cut a replica', { log: log.name, from, to: log.logEndOffset });
+      this.#logger.info('a mirror has cut a replica', { log: log.name, from, to: log.logEndOffset });
     } catch (error) {
       if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
-      logger.error('a mirror cannot cut a replica', { log: log.name, reason: error.message });
-      await sleep(timers, retryMs);
+      this.#logger.error('a mirror cannot cut a replica', { log: log.name, reason: error.message });
+      // After the stop, this wait never ends. Otherwise the replica would repeat the cut without a pause.
+      await new Promise<void>((resolve) => this.#tasks.after(retryMs, resolve));
     }
   }
 }

@@ -15,6 +15,7 @@ import type { RequestContext } from '../../../server/request-context.ts';
 import type { RunningProduce } from '../../../server/api/produce/append-gate.ts';
 import { partitionAnswer } from '../../../server/api/produce/delayed-produce.ts';
 import { MirrorGate } from './mirror-gate.ts';
+import { Tasks } from '../../../../common/flow/tasks.ts';
 
 class GatedTopic {
   readonly world = new SimWorld(1);
@@ -22,6 +23,7 @@ class GatedTopic {
   readonly gate: MirrorGate;
   readonly features = new Map([[mirrorVersion, 1]]);
   readonly #clock = new SimClock(this.world.timers);
+  readonly tasks = new Tasks({ clock: this.#clock, timers: this.world.timers }, 'mirror');
   readonly #leader = { topicImage: {} } as PartitionLeader;
   readonly #topic = { name: 'orders', replicas: [{ leader: this.#leader }], image: {} } as HostedTopic;
 
@@ -32,7 +34,7 @@ class GatedTopic {
     this.gate = new MirrorGate({
       replicas,
       clock: this.#clock,
-      timers: this.world.timers,
+      tasks: this.tasks,
       membership: this.membership,
       image: () => ({ ...emptyImage, features: this.features }),
       forwarder: () => undefined,
@@ -120,7 +122,7 @@ gateTest('a leader that may be replaced sends its held writes to another broker'
 gateTest('a held write is answered when the broker stops', async (topic) => {
   topic.enter('stopping');
   const written = topic.write();
-  topic.gate.stop();
+  topic.tasks.cancel();
   assert.equal((await written)[0], 0);
 });
 

@@ -19,7 +19,7 @@ import type { PartitionLeader } from '../../../host/replication/partition-leader
 import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { mirrorWriteLimits } from '../../../limits.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
-import type { Timers } from '../../../../common/port/timers.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import type {
   ProduceRequest,
@@ -36,7 +36,7 @@ import { refusalMessageOf, writeRouteOf } from '../rules/forward/write-route.ts'
 export interface MirrorGateDependencies {
   readonly replicas: ReplicaManager;
   readonly clock: Pick<Clock, 'monotonic'>;
-  readonly timers: Pick<Timers, 'after'>;
+  readonly tasks: Tasks;
   readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
   readonly image: () => Pick<MetadataImage, 'configs' | 'features'>;
   /** Undefined until the code of mirrors is loaded. */
@@ -66,8 +66,8 @@ export class MirrorGate implements ChainedGate {
   readonly stage = 'cluster';
   readonly #dependencies: MirrorGateDependencies;
   /** All waiting requests share it. */
-  #nextCheck: PromiseWithResolvers<void> | undefined;
-  #isStopped = false;
+  #nextCheck: Promise<unknown> | undefined;
+  #checkNow: (() => void) | undefined;
 
   constructor(dependencies: MirrorGateDependencies) {
     this.#dependencies = dependencies;
@@ -147,12 +147,7 @@ export class MirrorGate implements ChainedGate {
   }
 
   onMetadata(): void {
-    this.#checkNow();
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#checkNow();
+    this.#checkNow?.();
   }
 
   /** The longest time for which a batch of the request may wait. 0 if none has a reason to wait. */
@@ -178,25 +173,17 @@ export class MirrorGate implements ChainedGate {
 
   /** The time counts from the arrival of the request, so the waits of a connection's requests do not add up. */
   async #hold(request: ProduceRequest, context: RequestContext): Promise<void> {
-    while (!this.#isStopped) {
+    while (!this.#dependencies.tasks.isStopped) {
       const waitedMs = this.#dependencies.clock.monotonic() - context.receivedAt;
       if (waitedMs >= Math.min(patienceMsOf(request), this.#waitMsMax(request, context))) return;
       await this.#untilNextCheck();
     }
   }
 
-  #untilNextCheck(): Promise<void> {
-    if (this.#nextCheck === undefined) {
-      const check = Promise.withResolvers<void>();
-      const timer = this.#dependencies.timers.after(checkMs, () => this.#checkNow());
-      void check.promise.then(() => timer.cancel());
-      this.#nextCheck = check;
-    }
-    return this.#nextCheck.promise;
-  }
-
-  #checkNow(): void {
-    this.#nextCheck?.resolve();
-    this.#nextCheck = undefined;
+  #untilNextCheck(): Promise<unknown> {
+    this.#nextCheck ??= this.#dependencies.tasks
+      .withTimeout(new Promise<void>((resolve) => (this.#checkNow = resolve)), checkMs)
+      .finally(() => (this.#nextCheck = undefined));
+    return this.#nextCheck;
   }
 }

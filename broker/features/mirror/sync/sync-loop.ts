@@ -2,8 +2,7 @@
 // differs: topics and partitions, then settings, then ACLs. The loop keeps nothing that a new controller would need.
 
 import type { Cluster } from '../../../../client/cluster.ts';
-import { assert } from '../../../../common/base/assert.ts';
-import type { TimerHandle } from '../../../../common/port/timers.ts';
+import type { Loop, Tasks } from '../../../../common/flow/tasks.ts';
 import { decideSourcePin } from '../rules/controller/sync/sync-origin.ts';
 import type { ConfigValues } from '../../../core/metadata/configs.ts';
 import {
@@ -33,14 +32,8 @@ import { wholeMirror } from '../rules/outcomes.ts';
 
 export interface SyncLoopOptions extends SyncEnvironment {
   readonly sources: MirrorSources;
+  readonly tasks: Tasks;
 }
-
-type SyncLoopState =
-  | { readonly kind: 'waiting'; readonly timer: TimerHandle }
-  | { readonly kind: 'running' }
-  /** A pass runs, but something has changed that it may have missed. The next one follows without a pause. */
-  | { readonly kind: 'hurried' }
-  | { readonly kind: 'closed' };
 
 /** A pass is interrupted if the controller does not take one of its commands. The problems of the pass before it then stay. */
 type PassEnd = readonly SyncProblem[] | 'interrupted';
@@ -61,38 +54,38 @@ export class SyncLoop {
   #source:
     | { readonly settings: ConfigValues; readonly cluster: Cluster; readonly usesIam: boolean }
     | undefined;
-  #state: SyncLoopState = { kind: 'running' };
+  readonly #tasks: Tasks;
+  readonly #loop: Loop;
+  #isInPass = false;
   #isCheckingLateWrites = false;
 
   constructor(options: SyncLoopOptions, name: string) {
     this.#options = options;
     this.#name = name;
-    this.#schedule(0);
+    this.#tasks = options.tasks.child('sync');
+    this.#loop = this.#tasks.repeat(0, () => this.#run());
   }
 
   /** Begins the next pass as soon as possible. */
   hurry(): void {
     // A pass that still waits for the former address or login would delay the new settings.
     if (this.#source?.settings !== this.#mirror()?.settings) this.#disconnect();
-    if (this.#state.kind === 'waiting') this.#schedule(0);
-    else if (this.#state.kind === 'running') this.#state = { kind: 'hurried' };
+    this.#loop.wake();
   }
 
   /** A copy that waits for a pass must not wait for the interval. */
   onReports(reports: MirrorReports | undefined): void {
-    if (reports !== this.#reports && reports?.awaitsLayout === true && this.#state.kind === 'waiting')
-      this.hurry();
+    if (reports !== this.#reports && reports?.awaitsLayout === true && !this.#isInPass) this.hurry();
     this.#reports = reports;
   }
 
   close(): void {
-    if (this.#state.kind === 'waiting') this.#state.timer.cancel();
-    this.#state = { kind: 'closed' };
+    this.#tasks.cancel();
     this.#disconnect();
   }
 
   #mirror(): MirrorImage | undefined {
-    return this.#state.kind === 'closed' ? undefined : mirrorNamed(this.#options.image(), this.#name);
+    return this.#tasks.isStopped ? undefined : mirrorNamed(this.#options.image(), this.#name);
   }
 
   #topics(): TopicOfMirror[] {
@@ -108,30 +101,20 @@ export class SyncLoop {
     this.#source = undefined;
   }
 
-  #schedule(pauseMs: number): void {
-    if (this.#state.kind === 'waiting') this.#state.timer.cancel();
-    const timer = this.#options.ports.timers.after(pauseMs, () => {
-      assert(this.#state.kind === 'waiting', 'the sync of a mirror runs one pass at a time');
-      this.#state = { kind: 'running' };
-      void this.#run();
-    });
-    this.#state = { kind: 'waiting', timer };
-  }
-
-  async #run(): Promise<void> {
+  async #run(): Promise<number> {
     const mirror = this.#mirror();
-    if (mirror === undefined) return;
+    if (mirror === undefined) return Infinity;
+    this.#isInPass = true;
     const end = await this.#pass(mirror);
-    if (this.#state.kind === 'closed') return;
+    this.#isInPass = false;
     const isOutdated = this.#mirror()?.settings !== mirror.settings;
     if (end !== 'interrupted' && !isOutdated) this.#report(end);
-    const pauseMs = pauseAfterPass(this.#topics(), {
+    return pauseAfterPass(this.#topics(), {
       syncIntervalMs: mirrorSettingsOf(mirror.settings).syncIntervalMs,
       // An error of the source cluster closes the connection.
       hasFailed: end === 'interrupted' || this.#source === undefined,
       syncedOffset: this.syncedOffset,
     });
-    this.#schedule(this.#state.kind === 'hurried' ? 0 : pauseMs);
   }
 
   async #pass(mirror: MirrorImage): Promise<PassEnd> {
@@ -145,7 +128,7 @@ export class SyncLoop {
       const source = await this.#connect(mirror);
       const problems = isActive ? await this.#copy(source, mirror) : [];
       // This check can wait for a broker that is down, and the next pass must not wait with it.
-      if (promoted.size > 0) void this.#checkLateWrites(source, promoted);
+      if (promoted.size > 0) this.#tasks.run(() => this.#checkLateWrites(source, promoted));
       return [...problems, ...this.#lateWrites.problems(promoted)];
     } catch (error) {
       if (error instanceof ProposalError) return 'interrupted';
@@ -178,7 +161,7 @@ export class SyncLoop {
     const usesIam = this.#options.sources.usesIam(mirror);
     const cluster = await this.#options.sources.open(mirror, 'sync');
     this.#source = { settings: mirror.settings, cluster, usesIam };
-    if (this.#state.kind === 'closed') this.#disconnect();
+    if (this.#tasks.isStopped) this.#disconnect();
     return cluster;
   }
 

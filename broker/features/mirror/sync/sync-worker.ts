@@ -1,7 +1,6 @@
 // Keeps a sync loop for each mirror while this node is the active controller, and adds their findings to the surveys.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
-import type { TimerHandle } from '../../../../common/port/timers.ts';
 import {
   surveyMirrorApi,
   surveyMirrorRequest,
@@ -25,7 +24,7 @@ import type { MirrorWorker } from '../mirror-worker.ts';
 import { SyncLoop, type SyncLoopOptions } from './sync-loop.ts';
 
 export interface SyncWorkerOptions
-  extends Pick<SyncLoopOptions, 'ports' | 'clusterId' | 'image' | 'configs' | 'sources'> {
+  extends Pick<SyncLoopOptions, 'ports' | 'tasks' | 'clusterId' | 'image' | 'configs' | 'sources'> {
   readonly controller: ControllerGate;
   readonly isActiveController: () => boolean;
   readonly replicas: Pick<ReplicaManager, 'visibleTopicByName'>;
@@ -42,16 +41,15 @@ export class SyncWorker implements MirrorWorker {
   readonly #options: SyncWorkerOptions;
   readonly #loops = new Map<string, SyncLoop>();
   /** As the last look has found it. Only the active controller has loops. */
-  #role: 'active' | 'inactive' | 'closed' = 'inactive';
-  #timer: TimerHandle | undefined;
+  #isActive = false;
 
   constructor(options: SyncWorkerOptions) {
     this.#options = options;
-    this.#checkRole();
+    options.tasks.repeat(this.#checkRole(), () => this.#checkRole());
   }
 
   onMetadata(delta: MetadataDelta): void {
-    if (this.#role !== 'active') return;
+    if (!this.#isActive) return;
     for (const { type, name } of delta.configs.changedResources)
       if (type === mirrorSettingsResourceType || type === mirrorNotesResourceType) this.#follow(name);
     for (const [id, change] of delta.topics.changed) {
@@ -73,8 +71,6 @@ export class SyncWorker implements MirrorWorker {
   }
 
   close(): void {
-    this.#role = 'closed';
-    this.#timer?.cancel();
     this.#closeLoops();
     this.#options.calls.close();
   }
@@ -84,14 +80,14 @@ export class SyncWorker implements MirrorWorker {
     this.#loops.clear();
   }
 
-  #checkRole(): void {
-    const { ports, image, isActiveController } = this.#options;
+  #checkRole(): number {
+    const { image, isActiveController } = this.#options;
     const isActive = isActiveController();
     if (!isActive) this.#closeLoops();
-    else if (this.#role === 'inactive') for (const { name } of mirrorsIn(image())) this.#follow(name);
-    this.#role = isActive ? 'active' : 'inactive';
+    else if (!this.#isActive) for (const { name } of mirrorsIn(image())) this.#follow(name);
+    this.#isActive = isActive;
     for (const [name, loop] of this.#loops) loop.onReports(this.#options.driver.lastReports(name));
-    this.#timer = ports.timers.after(roleCheckMs, () => this.#checkRole());
+    return roleCheckMs;
   }
 
   /** The mirror was created, changed or deleted. */
@@ -105,9 +101,11 @@ export class SyncWorker implements MirrorWorker {
   }
 
   #loopOptions(): SyncLoopOptions {
-    const { ports, clusterId, image, configs, sources, controller, isActiveController } = this.#options;
+    const { ports, tasks, clusterId, image, configs, sources, controller, isActiveController } =
+      this.#options;
     return {
       ports,
+      tasks,
       clusterId,
       image,
       configs,

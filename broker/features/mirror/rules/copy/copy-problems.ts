@@ -5,6 +5,7 @@
 // suspected failure becomes final only when retries have found it for `confirmationMs`.
 
 import type { MirrorFailure, MirrorProblem } from '../../../../../common/protocol/mirror/mirror-problem.ts';
+import { backoffMs } from '../../../../../common/base/backoff.ts';
 
 export interface CopyFailure extends MirrorProblem {
   readonly cause: MirrorFailure;
@@ -67,7 +68,7 @@ export class CopyProblems {
 
   onFailedAttempt(problem: MirrorProblem, now: number): void {
     this.note(problem, now);
-    this.retryAt = now + Math.min(retryMsMax, retryMsMin * 2 ** this.#failedAttempts++);
+    this.retryAt = now + backoffMs(this.#failedAttempts++, retryMsMin, retryMsMax);
   }
 
   suspect(failure: CopyFailure, now: number): void {
