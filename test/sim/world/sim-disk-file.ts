@@ -26,6 +26,7 @@ export interface FileDevice {
   wallMs(): number;
   /** Throws if power is cut. */
   assertPower(): void;
+  onSynchronousWrite(): void;
   /** Reserves up to `bytes` of free space, and returns the reserved number of bytes. */
   reserve(bytes: number): number;
   release(bytes: number): void;
@@ -85,6 +86,7 @@ export class SimDiskFile implements DiskFile {
 
   writeSync(buffers: readonly Uint8Array[], position: number): void {
     this.#assertWritable();
+    this.#disk.onSynchronousWrite();
     this.#inode.modifiedMs = this.#disk.wallMs();
     let at = position;
     for (const buffer of buffers) {

@@ -19,6 +19,7 @@ import {
   type OpenMode,
 } from '../../../common/port/disk.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
+import type { SimDevice } from './sim-device.ts';
 import { type FileDevice, type FileFaults, SimDiskFile } from './sim-disk-file.ts';
 import { type LossModel, pageBytes, SimInode } from './sim-inode.ts';
 import { SimFolder, SimNames, type SimNode } from './sim-names.ts';
@@ -42,6 +43,7 @@ export interface SimDiskOptions {
   readonly latencyMs?: (kind: EffectKind | 'read', bytes: number) => number;
   /** While it is true, `untilWritable` takes as long as a sync. */
   readonly isSlow?: () => boolean;
+  readonly device?: SimDevice;
   readonly capacityBytes?: number;
   /** Wall clock of the file system. Without one, the time is always 0. */
   readonly wallMs?: () => number;
@@ -220,6 +222,7 @@ export class SimDisk implements Disk, FileDevice {
 
   rename(from: string, to: string): void {
     this.assertPower();
+    this.onSynchronousWrite();
     const source = this.#names.place(from);
     const node = source.folder.entries.get(source.name);
     if (node === undefined) throw new DiskError('not-found', from, `ENOENT: ${from}`);
@@ -307,7 +310,12 @@ export class SimDisk implements Disk, FileDevice {
   }
 
   untilWritable(): Promise<void> | undefined {
-    return this.#options.isSlow?.() === true ? this.wait('sync', 0) : undefined;
+    const { isSlow, device } = this.#options;
+    return isSlow?.() === true || device?.isBusy === true ? this.wait('sync', 0) : undefined;
+  }
+
+  onSynchronousWrite(): void {
+    this.#options.device?.onSynchronousWrite(this.#options.timers);
   }
 
   assertPower(): void {
@@ -315,11 +323,12 @@ export class SimDisk implements Disk, FileDevice {
   }
 
   async wait(kind: EffectKind | 'read', bytes: number): Promise<void> {
-    const { timers, latencyMs } = this.#options;
+    const { timers, latencyMs, device } = this.#options;
     if (timers === undefined) await this.#turns(kind);
     else {
       const delayMs = latencyMs?.(kind, bytes) ?? 0;
       await sleep(timers, delayMs);
+      if (kind !== 'read' && device?.isSick === true) await device.flush(timers);
     }
     if (this.#dead) await never();
   }

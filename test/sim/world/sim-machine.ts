@@ -17,6 +17,7 @@ import { noCompression } from './no-compression.ts';
 import type { SimBucket } from './sim-bucket.ts';
 import { SimClock } from './sim-clock.ts';
 import { simConverter } from './sim-converter.ts';
+import { SimDevice } from './sim-device.ts';
 import { SimDisk } from './sim-disk.ts';
 import type { LossModel } from './sim-inode.ts';
 import type { SimNetwork } from './sim-network.ts';
@@ -31,6 +32,7 @@ export interface MachineSurroundings {
   readonly timers: SimTimers;
   readonly network: SimNetwork;
   readonly prng: Prng;
+  readonly loggerOf?: ((address: string) => Logger) | undefined;
   readonly bucket?: SimBucket | undefined;
   readonly fileRanges?: SimRangeOptions | undefined;
 }
@@ -54,6 +56,7 @@ interface Life {
 export class SimMachine {
   readonly address: string;
   readonly clock: SimClock;
+  readonly device: SimDevice;
   /** All latencies of the disk are multiplied by this factor. */
   diskSlowness = 1;
   /** False: its brokers have no bucket, although the world has one. */
@@ -63,7 +66,7 @@ export class SimMachine {
   /** The memory limit that its brokers are told of. Nothing enforces it. */
   memoryBytesMax: number | undefined;
   /** For the processes that start from now on. */
-  logger: Logger = silentLogger;
+  logger: Logger;
   readonly #world: MachineSurroundings;
   readonly #prng: Prng;
   #life: Life;
@@ -75,6 +78,8 @@ export class SimMachine {
   constructor(address: string, world: MachineSurroundings) {
     this.address = address;
     this.clock = new SimClock(world.timers);
+    this.device = new SimDevice(world.timers);
+    this.logger = world.loggerOf?.(address) ?? silentLogger;
     this.#world = world;
     this.#prng = world.prng.fork();
     this.#life = this.#begin((process) => this.#emptyDisk(process));
@@ -89,6 +94,10 @@ export class SimMachine {
 
   get disk(): SimDisk {
     return this.#life.disk;
+  }
+
+  get isFrozen(): boolean {
+    return this.#life.process.isFrozen;
   }
 
   get pendingTimers(): number {
@@ -156,6 +165,7 @@ export class SimMachine {
       prng,
       timers: process,
       isSlow,
+      device: this.device,
       place: { folder: this.address, mount: `boot ${this.#boots}` },
       wallMs: () => this.clock.wall(),
       latencyMs: (kind) => this.#latencyMs(kind, prng),

@@ -20,6 +20,7 @@ import {
   type StreamHandler,
 } from '../../../common/port/network.ts';
 import type { Timers } from '../../../common/port/timers.ts';
+import { SimLinks } from './sim-links.ts';
 import { type SimHost, SimStream, type SimWire } from './sim-stream.ts';
 import type { SimTimers } from './sim-timers.ts';
 
@@ -55,6 +56,7 @@ export interface NewSimConnection {
 
 export class SimNetwork {
   readonly connectListeners: ((connection: NewSimConnection) => void)[] = [];
+  readonly links: SimLinks;
   readonly #wire: SimWire;
   readonly #listening = new Map<string, ListeningSocket>();
   readonly #streams = new Map<SimStream, SimHost>();
@@ -66,7 +68,9 @@ export class SimNetwork {
   constructor(options: SimNetworkOptions) {
     const { timers, prng, delayMsMin = 0.05, delayMsMax = 2 } = options;
     const readBytesMax = options.readBytesMax ?? 65_536;
+    this.links = new SimLinks(timers, prng, () => this.#sendAgain());
     this.#wire = {
+      links: this.links,
       timers,
       prng,
       windowBytes: options.windowBytes ?? 131_072,
@@ -78,7 +82,9 @@ export class SimNetwork {
         (delayMsMax - delayMsMin) * (prng.uint32() / 2 ** 32) +
         (this.#delaysMs.size === 0 ? 0 : (this.#delaysMs.get(linkName(from, to)) ?? 0)),
       isOpen: (from, to) =>
-        !this.#withoutPower.has(to) && (this.#cut.size === 0 || !this.#cut.has(linkName(from, to))),
+        !this.#withoutPower.has(to) &&
+        !this.links.isCut(from, to) &&
+        (this.#cut.size === 0 || !this.#cut.has(linkName(from, to))),
     };
   }
 
@@ -132,7 +138,8 @@ export class SimNetwork {
     };
     const attempt = (): void => {
       if (isLate) return;
-      if (!wire.isOpen(host.address, target.host) || !wire.isOpen(target.host, host.address))
+      const isOpen = wire.isOpen(host.address, target.host) && wire.isOpen(target.host, host.address);
+      if (!isOpen || !this.links.canConnect({ from: host.address, to: target.host, port: target.port }))
         return void wire.timers.after(connectRetryMs, attempt);
       const listening = this.#listening.get(to);
       if (listening === undefined)
@@ -156,13 +163,13 @@ export class SimNetwork {
 
   #pair(from: SimHost, to: SimHost, port: number): { readonly near: SimStream; readonly far: SimStream } {
     const localPort = this.#nextPort++;
-    const near = new SimStream(this.#wire, from, { address: to.address, port });
-    const far = new SimStream(this.#wire, to, { address: from.address, port: localPort });
+    const route = { from: from.address, to: to.address, port };
+    const near = new SimStream(this.#wire, from, { address: to.address, port }, route);
+    const far = new SimStream(this.#wire, to, { address: from.address, port: localPort }, route);
     near.join(far);
     far.join(near);
     this.#streams.set(near, from).set(far, to);
-    for (const listener of this.connectListeners)
-      listener({ from: from.address, to: to.address, port, client: near, server: far });
+    for (const listener of this.connectListeners) listener({ ...route, client: near, server: far });
     return { near, far };
   }
 

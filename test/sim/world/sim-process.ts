@@ -12,6 +12,8 @@ export class SimProcess implements Timers {
   readonly #timers: Timers;
   #delayed: (() => void)[] | undefined;
   dead = false;
+  /** True while a system call blocks the process. `goOn` does not end that. */
+  isFrozen = false;
   /** Timers that have neither fired nor been cancelled. In Node, each one keeps the process alive. */
   pendingTimers = 0;
   /** Number of callbacks that have run. */
@@ -68,8 +70,20 @@ export class SimProcess implements Timers {
     this.#delayed ??= [];
   }
 
+  /** The present turn cannot be interrupted, but nothing that it sends from now on leaves before `thaw`. */
+  freeze(): void {
+    this.isFrozen = true;
+    this.stop();
+  }
+
+  thaw(): void {
+    this.isFrozen = false;
+    this.#timers.after(0, () => this.goOn());
+  }
+
   /** Delivers the delayed callbacks in order, each in its own turn of the event loop. */
   goOn(): void {
+    if (this.isFrozen) return;
     const next = this.#delayed?.shift();
     if (next === undefined) {
       this.#delayed = undefined;

@@ -17,6 +17,7 @@ import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import type { Prng } from '../../../common/base/prng.ts';
 import type { Stream, StreamHandler } from '../../../common/port/network.ts';
 import type { Timers } from '../../../common/port/timers.ts';
+import type { SimLinks, SimRoute } from './sim-links.ts';
 import { SimProcess } from './sim-process.ts';
 import type { SimTimers } from './sim-timers.ts';
 import type { StreamPart } from '../../../common/port/file-ranges.ts';
@@ -26,6 +27,7 @@ import { readRange } from './sim-file-ranges.ts';
 export interface SimWire {
   readonly timers: SimTimers;
   readonly prng: Prng;
+  readonly links: SimLinks;
   readonly windowBytes: number;
   readonly readBytesMax: number;
   readonly shared: Uint8Array;
@@ -63,6 +65,7 @@ export class SimStream implements Stream {
   filter: ((bytes: Buffer) => Buffer) | undefined;
   readonly #wire: SimWire;
   readonly #host: SimHost;
+  readonly #route: SimRoute;
   #peer: SimStream | undefined;
   #handler: StreamHandler | undefined;
   #queue: QueuedWrite[] = [];
@@ -92,7 +95,8 @@ export class SimStream implements Stream {
   #destroyed = false;
   #isCloseReported = false;
 
-  constructor(wire: SimWire, host: SimHost, address: SimAddress) {
+  constructor(wire: SimWire, host: SimHost, address: SimAddress, route: SimRoute) {
+    this.#route = route;
     this.#wire = wire;
     this.#host = host;
     this.remoteAddress = address.address;
@@ -204,6 +208,8 @@ export class SimStream implements Stream {
 
   /** Moves queued bytes into the window and sends them. */
   #pump(): void {
+    const { timers } = this.#host;
+    if (timers instanceof SimProcess && timers.isFrozen) return timers.deliver(() => this.#pump());
     const { windowBytes, prng, splitsFrames } = this.#wire;
     // Like a kernel, does not fill small gaps in the window, since all pieces would become tiny.
     const roomBytes = windowBytes - this.#windowUsed;
@@ -218,7 +224,7 @@ export class SimStream implements Stream {
       write.taken += count;
       this.#windowUsed += count;
       this.#queuedBytes -= count;
-      this.#send(() => this.#peer?.onArrived(piece));
+      this.#send(() => this.#peer?.onArrived(piece), count);
       if (write.taken < write.bytes.length) continue;
       this.#queue.shift();
       if (splitsFrames) this.#host.timers.after(0, () => this.#finish(write));
@@ -245,12 +251,20 @@ export class SimStream implements Stream {
   }
 
   /** Sends a packet with a delay. Packets stay in order. */
-  #send(arrive: () => void): void {
-    const { timers } = this.#wire;
-    const delayMs = this.#wire.delayMs(this.#host.address, this.remoteAddress);
+  #send(arrive: () => void, bytes = 0): void {
+    const { timers, links } = this.#wire;
+    const { address } = this.#host;
+    const delayMs =
+      this.#wire.delayMs(address, this.remoteAddress) + links.delayMs(address, this.remoteAddress, bytes);
     this.#lastArrivalMs = Math.max(this.#lastArrivalMs, timers.nowMs + delayMs);
     this.#inTransit.push({ atMs: this.#lastArrivalMs, arrive });
     if (this.#inTransit.length === 1) this.#deliverNext();
+  }
+
+  get #canSend(): boolean {
+    return (
+      this.#wire.isOpen(this.#host.address, this.remoteAddress) && !this.#wire.links.isBlocked(this.#route)
+    );
   }
 
   /** Delivers the first packet at its time, if the link is open. */
@@ -261,7 +275,7 @@ export class SimStream implements Stream {
     if (packet === undefined) return;
     timers.after(packet.atMs - timers.nowMs, () => {
       if (this.#inTransit[0] !== packet) return;
-      this.#isBlocked = !this.#wire.isOpen(this.#host.address, this.remoteAddress);
+      this.#isBlocked = !this.#canSend;
       if (this.#isBlocked) return;
       this.#inTransit.shift();
       packet.arrive();
@@ -272,7 +286,7 @@ export class SimStream implements Stream {
   /** Tells the sender that `count` more bytes were read here, so that its window opens. */
   #acknowledge(count: number): void {
     this.#unacknowledged += count;
-    if (this.#unacknowledged === 0 || !this.#wire.isOpen(this.#host.address, this.remoteAddress)) return;
+    if (this.#unacknowledged === 0 || !this.#canSend) return;
     const read = this.#unacknowledged;
     this.#unacknowledged = 0;
     this.#peer?.onRead(read);

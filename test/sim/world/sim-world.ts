@@ -1,5 +1,6 @@
 /** Simulated machines with a common network, clock and seed. */
 import { Prng } from '../../../common/base/prng.ts';
+import type { Logger } from '../../../common/port/logger.ts';
 import { sleep } from '../../../common/port/timers.ts';
 import { SimBucket } from './sim-bucket.ts';
 import { SimMachine } from './sim-machine.ts';
@@ -20,6 +21,8 @@ export class SimWorld {
   bucket: SimBucket | undefined;
   /** With it, the brokers of new machines send ranges of files. */
   fileRanges: SimRangeOptions | undefined;
+  /** Gives new machines their loggers. */
+  loggerOf: ((address: string) => Logger) | undefined;
   /** Checks invariants. If it throws, the story fails. */
   afterEachEvent: () => void = () => {};
 

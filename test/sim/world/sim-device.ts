@@ -1,0 +1,59 @@
+/**
+ * The lasting faults of the device below a simulated disk. They stay when the process or the machine restarts. Reads come from the
+ * page cache, so they go on. A healthy device adds no event and no random draw.
+ */
+import { sleep, type Timers } from '../../../common/port/timers.ts';
+import { SimProcess } from './sim-process.ts';
+
+export class SimDevice {
+  /** Each durable write and each sync takes this much longer. */
+  flushMs = 0;
+  /** Defined during a stall. Its end calls them. */
+  #stalled: (() => void)[] | undefined;
+  #freezes = false;
+  /** The end of the last slow flush. */
+  #busyUntilMs = 0;
+  readonly #time: { readonly nowMs: number };
+
+  constructor(time: { readonly nowMs: number }) {
+    this.#time = time;
+  }
+
+  get isSick(): boolean {
+    return this.flushMs > 0 || this.#stalled !== undefined;
+  }
+
+  /** True while a flush waits because of a fault. */
+  get isBusy(): boolean {
+    return (this.#stalled?.length ?? 0) > 0 || this.#time.nowMs < this.#busyUntilMs;
+  }
+
+  /** No flush ends until `cure`. With `freezes`, a synchronous write beside a waiting flush blocks its process, as on ext4. */
+  stall({ freezes = false }: { readonly freezes?: boolean } = {}): void {
+    this.#stalled ??= [];
+    this.#freezes = freezes;
+  }
+
+  cure(): void {
+    const stalled = this.#stalled ?? [];
+    this.flushMs = 0;
+    this.#stalled = undefined;
+    this.#freezes = false;
+    for (const goOn of stalled) goOn();
+  }
+
+  /** Waits for as long as the faults delay a flush. `timers` are those of the calling process. */
+  async flush(timers: Timers): Promise<void> {
+    this.#busyUntilMs = this.#time.nowMs + this.flushMs;
+    if (this.flushMs > 0) await sleep(timers, this.flushMs);
+    const stalled = this.#stalled;
+    if (stalled !== undefined)
+      await new Promise<void>((resolve) => void stalled.push(() => timers.after(0, resolve)));
+  }
+
+  onSynchronousWrite(caller: Timers | undefined): void {
+    if (!this.#freezes || !this.isBusy || !(caller instanceof SimProcess) || caller.isFrozen) return;
+    caller.freeze();
+    this.#stalled?.push(() => caller.thaw());
+  }
+}
