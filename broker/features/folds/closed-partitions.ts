@@ -16,7 +16,6 @@ import type { MonotonicMs } from '../../../common/base/brand.ts';
 import { writersMax } from './rules/fold-phases.ts';
 import { isClosed, isInFold } from '../../core/metadata/feature-records/fold.ts';
 import { isForwardedBatch } from '../../core/partition/forwarded-mark.ts';
-import { sleep } from '../../../common/port/timers.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { everyWriter, type Fold } from '../../../common/protocol/fold.ts';
 import type { AppendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';
@@ -100,7 +99,7 @@ export class ClosedPartitions {
     const { topic, fold, leader } = closed;
     if (fold.phase !== 'undo') return this.hasFinalRecords(closed) ? 'forward' : 'wait';
     if (this.#context.inheritedProducers.of(leader, fold.id) === undefined) {
-      void this.#askForProducers(closed);
+      this.#context.tasks.run(() => this.#askForProducers(closed));
       return 'wait';
     }
     // The target will refuse a forwarded batch that is still in flight, and the client will retry it. A newer batch must not overtake it.
@@ -136,7 +135,7 @@ export class ClosedPartitions {
     if (response?.errorCode === errorCode.NONE) {
       const producers = new Map(decodeHandover(response.handover).map((one) => [one.producerId, one]));
       this.#context.inheritedProducers.replace(leader, fold.id, producers);
-    } else if (!this.#context.isStopped()) await sleep(this.#context.ports.timers, retryMs);
+    } else await this.#context.tasks.sleep(retryMs);
     this.#asking.delete(leader);
   }
 

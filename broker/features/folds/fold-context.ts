@@ -1,7 +1,7 @@
 // The dependencies that the files of this folder share, and two helpers: the lookup of a leader, and a short wait.
 
 import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
-import { sleep } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Fold } from '../../../common/protocol/fold.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { BrokerPeers } from '../../host/broker-peers.ts';
@@ -15,6 +15,7 @@ import type { InheritedProducers } from './leader/partition-rules.ts';
 
 export interface FoldOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression' | 'random'>;
+  readonly tasks: Tasks;
   readonly brokerId: BrokerId;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly controller: ControllerGate;
@@ -28,8 +29,6 @@ export interface FoldOptions {
 
 export interface FoldContext extends FoldOptions {
   readonly calls: BrokerCalls;
-  /** True once the broker stops. */
-  readonly isStopped: () => boolean;
 }
 
 /** A partition of a topic that folds, on its leader. */
@@ -58,5 +57,5 @@ const waitMsMax = 2_000;
 export async function waitBriefly(context: FoldContext, isTrue: () => boolean): Promise<void> {
   const { clock } = context.ports;
   const endMs = clock.monotonic() + waitMsMax;
-  while (!isTrue() && !context.isStopped() && clock.monotonic() < endMs) await sleep(context.ports.timers, 5);
+  while (!isTrue() && clock.monotonic() < endMs) if (!(await context.tasks.sleep(5))) return;
 }

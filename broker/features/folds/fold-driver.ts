@@ -1,7 +1,7 @@
 // Moves folds through their phases, while this node is the active controller. For each topic that folds, it sends SurveyFold to the leaders
 // at intervals, and proposes the next step (`broker/features/folds/rules/fold-phases.ts`). A new controller starts each grace period again.
 //
-// The timers also run on the other nodes, so a new controller simply goes on.
+// The loops also run on the other nodes, so a new controller simply goes on.
 //
 // See `docs/internals/folds.md#phases`.
 
@@ -9,7 +9,6 @@ import type { TopicId } from '../../../common/base/brand.ts';
 import { type FoldFindings, nextFold } from './rules/fold-phases.ts';
 import { FoldWatch } from './rules/fold-watch.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
-import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { Fold } from '../../../common/protocol/fold.ts';
 import {
   surveyFoldApi,
@@ -31,8 +30,8 @@ export class FoldDriver {
   readonly #context: FoldContext;
   /** Answers a survey without the network, if this broker is the leader. */
   readonly #surveyHere: (request: SurveyFoldRequest) => Promise<SurveyFoldResponse>;
-  /** The topics that fold, with the timer of the next survey. */
-  readonly #timers = new Map<TopicId, TimerHandle>();
+  /** The topics that have a loop of surveys. */
+  readonly #driven = new Set<TopicId>();
   /** The last reports of the leaders in each fold, and the starts of its grace periods. Only the active controller has them. */
   readonly #watches = new Map<TopicId, FoldWatch>();
 
@@ -43,19 +42,20 @@ export class FoldDriver {
 
   /** Call it for each topic that may have begun to fold. */
   watch({ id }: TopicImage): void {
-    if (!this.#timers.has(id)) this.#schedule(id);
+    if (!this.#driven.has(id)) this.#context.tasks.run(() => this.#drive(id));
   }
 
-  #schedule(id: TopicId): void {
-    const phase = this.#context.replicas.visibleTopicById(id)?.image.fold?.phase ?? 'done';
-    if (phase === 'done' || this.#context.isStopped()) {
-      this.#timers.delete(id);
-      this.#watches.delete(id);
-      return;
+  async #drive(id: TopicId): Promise<void> {
+    const { replicas, tasks } = this.#context;
+    this.#driven.add(id);
+    for (;;) {
+      const phase = replicas.visibleTopicById(id)?.image.fold?.phase ?? 'done';
+      const waitMs = phase === 'prepare' || phase === 'fold' ? quickSurveyMs : surveyMs;
+      if (phase === 'done' || !(await tasks.sleep(waitMs))) break;
+      await this.#step(id);
     }
-    const waitMs = phase === 'prepare' || phase === 'fold' ? quickSurveyMs : surveyMs;
-    const step = (): void => void this.#step(id).then(() => this.#schedule(id));
-    this.#timers.set(id, this.#context.ports.timers.after(waitMs, step));
+    this.#driven.delete(id);
+    this.#watches.delete(id);
   }
 
   async #step(topicId: TopicId): Promise<void> {
@@ -68,7 +68,7 @@ export class FoldDriver {
     // The fold writes to the targets, so it waits while a mirror is their only writer.
     if (isMirrored(topic.image)) return;
     const next = nextFold(fold, await this.#survey(topic, fold));
-    if (next === fold || this.#context.isStopped()) return;
+    if (next === fold || this.#context.tasks.isStopped) return;
     try {
       await controller.propose('stepFold', { topicId, next });
     } catch (error) {
@@ -98,9 +98,5 @@ export class FoldDriver {
     );
     const answered = responses.filter((one) => one !== undefined);
     return watch.endSurvey(answered, topic.config.caudalFoldGraceMs, ports.clock.monotonic());
-  }
-
-  close(): void {
-    for (const timer of this.#timers.values()) timer.cancel();
   }
 }

@@ -23,11 +23,10 @@ export class FoldWork {
   readonly #context: FoldContext;
   readonly #survey: FoldSurvey;
   readonly #driver: FoldDriver;
-  #isStopped = false;
 
   constructor(options: FoldOptions) {
     const calls = new BrokerCalls({ ...options, peers: options.peersFor('folds') });
-    const context = { ...options, calls, isStopped: () => this.#isStopped };
+    const context = { ...options, calls };
     this.#context = context;
     this.merges = new KeyMerges(context);
     this.target = new FoldTarget(context, this.merges);
@@ -57,8 +56,6 @@ export class FoldWork {
   }
 
   close(): void {
-    this.#isStopped = true;
-    this.#driver.close();
     this.forwarded.close();
     this.#context.calls.close();
   }

@@ -16,7 +16,6 @@ import { joinOffsetOf, presentFold } from '../../core/metadata/feature-records/f
 import { foldLimits } from '../../limits.ts';
 import { OffsetMap, type OffsetMapOptions, slotsFor } from '../../log/cleaner/offset-map.ts';
 import { decompressedPayload, storedBytesMax } from '../../log/batch/decompressed-payload.ts';
-import { sleep } from '../../../common/port/timers.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   batchCodec,
@@ -179,7 +178,7 @@ export class KeyMerge {
   #throwIfInterrupted(): void {
     const { topic, fold, leader } = this.#target;
     const isCurrent = topic.image.fold?.id === fold.id && topic.image.fold.phase === 'drain';
-    if (!isCurrent || !leader.isWritable || leader.isReserved || this.#context.isStopped())
+    if (!isCurrent || !leader.isWritable || leader.isReserved || this.#context.tasks.isStopped)
       throw new MergeInterrupted('the phase or the leader has changed');
   }
 
@@ -241,9 +240,12 @@ export class KeyMerge {
       }
       const { leader } = this.#target;
       const end: Offset = leader.stored.log.logEndOffset;
-      if ((await committed(leader, end)) !== errorCode.NONE)
+      const { tasks } = this.#context;
+      // No follower fetches from a broker that stops, so the stop must end this wait.
+      if ((await tasks.withTimeout(committed(leader, end), Infinity)) !== errorCode.NONE)
         throw new MergeInterrupted('the copy was not committed');
-      if (left.length > 0) await sleep(this.#context.ports.timers, transactionWaitMs);
+      if (left.length > 0 && !(await tasks.sleep(transactionWaitMs)))
+        throw new MergeInterrupted('the broker stops');
     }
   }
 

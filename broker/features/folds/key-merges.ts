@@ -10,7 +10,6 @@ import { CorruptLogError } from '../../log/corrupt-log.ts';
 import { ReadInterrupted } from '../../log/read/read-result.ts';
 import { DecompressionError } from '../../../common/port/compression.ts';
 import { DiskError } from '../../../common/port/disk.ts';
-import { sleep } from '../../../common/port/timers.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   fetchFoldedApi,
@@ -78,7 +77,7 @@ export class KeyMerges {
     if (progress.left.size === 0)
       return this.#context.replicas.store.pollDurable(leader.stored, progress.mergedEnd);
     if (this.#merge === undefined && this.#context.ports.clock.monotonic() >= progress.retryAt)
-      void this.#run(target, progress);
+      this.#context.tasks.run(() => this.#run(target, progress));
     return false;
   }
 
@@ -124,14 +123,12 @@ export class KeyMerges {
     const { leader, leaderEpoch } = partition;
     return async (offset) => {
       const request = { topicId: topic.id, foldId: fold.id, source: closed, leaderEpoch, offset };
-      const { calls, ports, isStopped } = this.#context;
+      const { calls, tasks } = this.#context;
       const ask = (): Promise<FetchFoldedResponse | undefined> =>
         calls.ask(leader, fetchFoldedApi, request, () => this.readClosed(request));
       let response = await ask();
-      while (response?.errorCode === errorCode.OFFSET_NOT_AVAILABLE && !isStopped()) {
-        await sleep(ports.timers, downloadCheckMs);
+      while (response?.errorCode === errorCode.OFFSET_NOT_AVAILABLE && (await tasks.sleep(downloadCheckMs)))
         response = await ask();
-      }
       if (response?.errorCode !== errorCode.NONE)
         throw new MergeInterrupted(`partition ${closed} is not available, or has an open transaction`);
       return { batches: response.batches.map(({ bytes }) => bytes), nextOffset: response.nextOffset };

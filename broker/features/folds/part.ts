@@ -31,6 +31,7 @@ export function foldsPart(
   replicas.extendRules((usual) => withFoldRules(usual, inheritedProducers));
   const folds = new Folds({
     ports,
+    tasks: context.tasks.child('folds'),
     brokerId,
     metadata,
     controller,
