@@ -4,8 +4,8 @@
 // See `docs/internals/protection.md#retention`.
 
 import { assert } from '../../../common/base/assert.ts';
+import type { Loop } from '../../../common/flow/tasks.ts';
 import type { AnnounceChangesRequestExpiry as Expiry } from '../../../common/protocol/generated/announce-changes.ts';
-import type { TimerHandle } from '../../../common/port/timers.ts';
 import { announce, type AnnounceResult, expiriesMax } from './announcements.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import type { AnnouncementOutcome } from './rules/expiry-rules.ts';
@@ -20,11 +20,14 @@ export class ExpiryAnnouncer {
   /** The segments that were deleted without an announcement, and still need one. */
   readonly #deleted = new Set<Expiry>();
   #failingSinceMs: number | undefined;
-  #retry: TimerHandle | undefined;
-  #isClosed = false;
+  readonly #retries: Loop;
 
   constructor(dependencies: ReaderDependencies) {
     this.#dependencies = dependencies;
+    this.#retries = dependencies.tasks.repeat(Infinity, async () => {
+      await this.announce([]);
+      return this.#deleted.size === 0 ? Infinity : retryMs;
+    });
   }
 
   async announce(expiries: readonly Expiry[]): Promise<AnnouncementOutcome> {
@@ -51,13 +54,7 @@ export class ExpiryAnnouncer {
       });
       if (this.#deleted.size < deletedMax) this.#deleted.add(expiry);
     }
-    if (this.#retry === undefined) this.#scheduleRetry();
-  }
-
-  #scheduleRetry(): void {
-    const again = (): void => void this.announce([]).then(() => this.#scheduleRetry());
-    const isDone = this.#isClosed || this.#deleted.size === 0;
-    this.#retry = isDone ? undefined : this.#dependencies.timers.after(retryMs, again);
+    if (this.#deleted.size > 0) this.#retries.wake(retryMs);
   }
 
   async #send(due: readonly Expiry[]): Promise<AnnounceResult> {
@@ -77,10 +74,5 @@ export class ExpiryAnnouncer {
     const result = await announce(this.#dependencies, { growths: [], expiries: all.slice(0, expiriesMax) });
     if (result.kind === 'unavailable' || all.length <= expiriesMax) return result;
     return this.#sendAll(all.slice(expiriesMax));
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    this.#retry?.cancel();
   }
 }

@@ -3,7 +3,6 @@
 // See `docs/internals/protection.md`.
 
 import { listedCount } from '../../core/metadata/feature-records/fold.ts';
-import { sleep } from '../../../common/port/timers.ts';
 import { announce, type AnnounceResult } from './announcements.ts';
 import type { RetentionPolicy } from '../../host/background-work.ts';
 import { BrokerCalls, type BrokerCallsOptions } from '../../host/broker-calls.ts';
@@ -21,10 +20,8 @@ export class GroupProtection {
   readonly decisions: RetentionDecisions;
   readonly barriers: OrderBarriers;
   readonly retention: RetentionPolicy;
-  readonly #announcer: ExpiryAnnouncer;
   /** Samples may read from the disk, so they have connections of their own. */
   readonly #sampleCalls: BrokerCalls;
-  #isClosed = false;
 
   constructor(
     options: Omit<ReaderDependencies, 'calls'>,
@@ -35,10 +32,9 @@ export class GroupProtection {
       calls: new BrokerCalls({ ...options, peers: peersFor('announcements') }),
     };
     this.#sampleCalls = new BrokerCalls({ ...options, peers: peersFor('backlogs') });
-    this.#announcer = new ExpiryAnnouncer(this.dependencies);
     this.watch = new RetentionWatch({ ...options, calls: this.#sampleCalls });
     this.barriers = new OrderBarriers({ ...options, calls: this.#sampleCalls });
-    this.decisions = new RetentionDecisions(this.dependencies, this.#announcer);
+    this.decisions = new RetentionDecisions(this.dependencies, new ExpiryAnnouncer(this.dependencies));
     this.retention = {
       calls: this.dependencies.calls,
       decideStarts: (housekeeping) => this.decisions.decide(housekeeping),
@@ -51,7 +47,7 @@ export class GroupProtection {
     topics: readonly { readonly name: string; readonly count: number }[],
     waitMs: number,
   ): Promise<AnnounceResult> {
-    const { metadata, clock, timers, logger } = this.dependencies;
+    const { metadata, clock, tasks, logger } = this.dependencies;
     const endMs = clock.monotonic() + waitMs;
     for (;;) {
       const growths = topics.flatMap(({ name, count: to }) => {
@@ -63,21 +59,17 @@ export class GroupProtection {
           ? { kind: 'unavailable', reason: 'this broker does not know the topic' }
           : await announce(this.dependencies, { growths, expiries: [] });
       if (result.kind === 'stored') return result;
-      if (this.#isClosed || clock.monotonic() >= endMs) {
+      if (clock.monotonic() >= endMs || !(await tasks.sleep(retryMs))) {
         logger.warn('a topic cannot get more partitions yet', {
           topic: topics[0]?.name,
           reason: result.reason,
         });
         return result;
       }
-      await sleep(timers, retryMs);
     }
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.barriers.close();
-    this.#announcer.close();
     this.#sampleCalls.close();
     this.dependencies.calls.close();
   }

@@ -13,12 +13,17 @@ import { onEachNewLeader } from '../../parts/new-leaders.ts';
 import type { ShareGroupsPart } from '../share-groups/part.ts';
 
 export function groupsAheadPart(
-  { ports, image }: BrokerContext,
+  { ports, tasks, image }: BrokerContext,
   { replicas }: PartitionsPart,
   protection: ProtectionPart['protection'],
   { describeHere: loadShares }: ShareGroupsPart,
 ): Part {
-  const groupsAhead = new GroupsAhead({ ports, readers: protection.dependencies, loadShares });
+  const groupsAhead = new GroupsAhead({
+    ports,
+    tasks: tasks.child('groups-ahead'),
+    readers: protection.dependencies,
+    loadShares,
+  });
   const inspectLeader = (topic: HostedTopic, leader: PartitionLeader): void => {
     const { log } = leader.stored;
     const { topics } = image();
@@ -32,5 +37,5 @@ export function groupsAheadPart(
         openOffset: leader.firstInheritedTransaction,
       });
   };
-  return { ...onEachNewLeader(replicas, inspectLeader), stop: () => groupsAhead.stop() };
+  return onEachNewLeader(replicas, inspectLeader);
 }

@@ -4,7 +4,7 @@
 // For example, a share group starts at offset 120, and an unclean election leaves a log that ends at 100. The group continues at 100.
 
 import type { TopicId } from '../../../common/base/brand.ts';
-import { sleep } from '../../../common/port/timers.ts';
+import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../../common/protocol/generated/describe-topic-readers.ts';
 import type { SharePartitionKey } from '../share-groups/rules/state/share-state.ts';
@@ -21,7 +21,8 @@ export interface CutPartition {
 }
 
 export interface GroupsAheadOptions {
-  readonly ports: Pick<BrokerPorts, 'timers' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'logger'>;
+  readonly tasks: Tasks;
   readonly readers: ReaderDependencies;
   /** Resolves to false if there is no such share partition. */
   readonly loadShares: (key: SharePartitionKey) => Promise<boolean>;
@@ -32,44 +33,35 @@ const retryMs = 1_000;
 export class GroupsAhead {
   readonly #options: GroupsAheadOptions;
   readonly #pending = new Map<TopicId, CutPartition[]>();
-  #isRunning = false;
-  #isStopped = false;
+  readonly #loop: Loop;
 
   constructor(options: GroupsAheadOptions) {
     this.#options = options;
+    this.#loop = options.tasks.repeat(Infinity, () => this.#checkPending());
   }
 
   check(topicId: TopicId, cut: CutPartition): void {
+    // The pass begins in a later turn, when the coordinators of this broker know the same metadata.
+    if (this.#pending.size === 0) this.#loop.wake();
     const others = (this.#pending.get(topicId) ?? []).filter(({ partition }) => partition !== cut.partition);
     this.#pending.set(topicId, [...others, cut]);
-    if (!this.#isRunning) void this.#run();
-  }
-
-  stop(): void {
-    this.#isStopped = true;
   }
 
   /** Checks one topic at a time, and waits while a coordinator is away. */
-  async #run(): Promise<void> {
-    const { ports, readers } = this.#options;
-    this.#isRunning = true;
-    // The coordinators of this broker learn of the same change of the metadata first.
-    await sleep(ports.timers, 0);
-    while (!this.#isStopped && this.#pending.size > 0) {
+  async #checkPending(): Promise<number> {
+    const { tasks, readers } = this.#options;
+    while (!tasks.isStopped && this.#pending.size > 0) {
       const topicId = this.#pending.keys().next().value!;
       const topic = readers.metadata.image().topics.visibleById.get(topicId)?.name ?? '';
       const { errorCode: code, groups } = await describeTopicReaders(readers, { topic, shards: [] });
-      if (this.#isStopped) break;
-      if (code === errorCode.COORDINATOR_NOT_AVAILABLE) {
-        await sleep(ports.timers, retryMs);
-        continue;
-      }
+      if (tasks.isStopped) break;
+      if (code === errorCode.COORDINATOR_NOT_AVAILABLE) return retryMs;
       const cuts = this.#pending.get(topicId)!;
       this.#pending.delete(topicId);
       for (const cut of cuts)
         for (const group of groups) await this.#loadIfAhead({ topicId, topic }, cut, group);
     }
-    this.#isRunning = false;
+    return Infinity;
   }
 
   async #loadIfAhead(
@@ -77,9 +69,9 @@ export class GroupsAhead {
     { partition, endOffset, openOffset }: CutPartition,
     { groupId, offsets }: TopicReader,
   ): Promise<void> {
-    const { ports, loadShares } = this.#options;
+    const { ports, tasks, loadShares } = this.#options;
     const offset = offsets[partition] ?? -1;
-    if (offset <= Math.min(endOffset, openOffset) || this.#isStopped) return;
+    if (offset <= Math.min(endOffset, openOffset) || tasks.isStopped) return;
     if (!(await loadShares({ groupId, topicId, partition })) || offset <= endOffset) return;
     const message =
       'a share group was beyond the end of a log that has lost records, and continues at that end';

@@ -20,7 +20,6 @@ function barrierOf({ config, image }: HostedTopic): BarrierState | undefined {
 export class OrderBarriers {
   readonly #dependencies: ReaderDependencies;
   readonly #running = new Map<HostedTopic, TopicBarrier>();
-  #isClosed = false;
 
   constructor(dependencies: ReaderDependencies) {
     this.#dependencies = dependencies;
@@ -28,7 +27,7 @@ export class OrderBarriers {
 
   /** Must be called in the same turn as each change of the replicas, so that no fetch is faster. `isNew` is false at the start. */
   refresh(names: Iterable<string>, isNew: boolean): void {
-    if (this.#isClosed) return;
+    if (this.#dependencies.tasks.isStopped) return;
     const { replicas } = this.#dependencies;
     for (const topic of this.#running.keys())
       if (replicas.visibleTopicById(topic.id) !== topic) this.#end(topic);
@@ -57,10 +56,5 @@ export class OrderBarriers {
     this.#running.get(topic)?.close();
     this.#running.get(topic)?.release();
     this.#running.delete(topic);
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    for (const barrier of this.#running.values()) barrier.close();
   }
 }

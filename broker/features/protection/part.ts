@@ -22,7 +22,7 @@ export interface ProtectionPart extends Part {
 }
 
 export function protectionPart(
-  { ports, brokerId, metadata, controller, cluster }: BrokerContext,
+  { ports, tasks, brokerId, metadata, controller, cluster }: BrokerContext,
   { replicas, backgroundReads }: PartitionsPart,
   { groups, gauges }: GroupsPart,
   shareStates: ShareStates,
@@ -30,6 +30,7 @@ export function protectionPart(
   const protection = new GroupProtection(
     {
       ...ports,
+      tasks: tasks.child('protection'),
       brokerId,
       metadata,
       controller,

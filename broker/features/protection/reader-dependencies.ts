@@ -1,6 +1,7 @@
 // Dependencies of the files in this folder.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { Timers } from '../../../common/port/timers.ts';
@@ -31,5 +32,6 @@ export interface ReaderDependencies {
   readonly readPath: ReadPath;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly tasks: Tasks;
   readonly logger: Logger;
 }

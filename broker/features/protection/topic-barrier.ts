@@ -17,6 +17,7 @@ import {
   type BarrierOutcome,
   predecessorsOf,
 } from '../../../common/base/order-barrier.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { configResourceType } from '../../core/metadata/configs.ts';
 import {
   awaitedReaders,
@@ -26,7 +27,6 @@ import {
   stageOf,
 } from './rules/barrier-round.ts';
 import { HeldRecords, type UnreadRange } from './rules/held-records.ts';
-import type { TimerHandle } from '../../../common/port/timers.ts';
 import { ProposalError } from '../../host/controller/controller-gate.ts';
 import type { HostedTopic } from '../../host/replication/replica-manager.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
@@ -34,13 +34,6 @@ import { readersOf } from './reader-lookup.ts';
 import { unreadRanges } from './unread-records.ts';
 
 const roundMs = 500;
-
-type BarrierRun =
-  | 'holding'
-  /** This broker has given the barrier up. The rounds go on until the outcome is stored. */
-  | 'released'
-  /** The outcome is stored, the topic is deleted, or the broker stops. */
-  | 'closed';
 
 export class TopicBarrier {
   readonly barrier: OrderBarrier;
@@ -51,8 +44,10 @@ export class TopicBarrier {
   readonly #finalEnds = new FinalEnds();
   /** Becomes the reason in the outcome if the barrier times out. */
   #obstacle = 'the barrier was not checked in time';
-  #timer: TimerHandle | undefined;
-  #state: BarrierRun = 'holding';
+  /** They stop when the outcome is stored, the topic is deleted, or the broker stops. */
+  readonly #tasks: Tasks;
+  /** True once this broker has given the barrier up. The rounds go on until the outcome is stored. */
+  #isReleased = false;
 
   /** `isNew`: this process has seen the topic without the barrier. */
   constructor(dependencies: ReaderDependencies, topic: HostedTopic, barrier: OrderBarrier, isNew: boolean) {
@@ -73,7 +68,8 @@ export class TopicBarrier {
       this.#predecessorsOf(this.#held.keys()).every((one) => !this.#held.has(one)),
       'no partition waits for a withheld one',
     );
-    this.#schedule(0);
+    this.#tasks = dependencies.tasks.child('order-barrier');
+    this.#tasks.repeat(0, () => this.#round().then(() => roundMs));
   }
 
   /** Only a leader that has appended the last record itself knows that it is older than the change. */
@@ -84,21 +80,14 @@ export class TopicBarrier {
 
   /** Stops the rounds. The records stay withheld. */
   close(): void {
-    this.#state = 'closed';
-    this.#timer?.cancel();
+    this.#tasks.cancel();
   }
 
   release(): void {
     for (const partition of this.#held.keys())
       this.#dependencies.replicas.withhold(this.#topic, partition, Infinity);
     this.#held.clear();
-    if (this.#state === 'holding') this.#state = 'released';
-  }
-
-  #schedule(waitMs: number): void {
-    if (this.#isClosed) return;
-    const run = (): void => void this.#round().then(() => this.#schedule(roundMs));
-    this.#timer = this.#dependencies.timers.after(waitMs, run);
+    this.#isReleased = true;
   }
 
   async #round(): Promise<void> {
@@ -115,14 +104,14 @@ export class TopicBarrier {
     const predecessors = this.#predecessorsOf((mayEnd ? this.#held : highWatermarks).keys());
     if (predecessors.length === 0) return;
     const readers = await this.#awaitedReaders();
-    if (readers === 'coordinator-away' || this.#isClosed) return;
+    if (readers === 'coordinator-away' || this.#tasks.isStopped) return;
     const positions = predecessors.map((partition) => ({
       partition,
       offset: slowestOffset(readers, partition),
     }));
     const unread = await unreadRanges(this.#dependencies, this.#topic, this.barrier, positions);
-    if (this.#isClosed) return;
-    assert(this.#state === 'holding', 'a barrier that was given up withholds nothing, and stays given up');
+    if (this.#tasks.isStopped) return;
+    assert(!this.#isReleased, 'a barrier that was given up withholds nothing, and stays given up');
     for (const [partition, highWatermark] of highWatermarks) this.#advance(partition, highWatermark, unread);
     if (!mayEnd) return;
     // Each predecessor is checked, because its first check stores its end.
@@ -144,10 +133,6 @@ export class TopicBarrier {
 
   #predecessorsOf(partitions: Iterable<number>): number[] {
     return [...new Set([...partitions].flatMap((partition) => predecessorsOf(this.barrier, partition)))];
-  }
-
-  get #isClosed(): boolean {
-    return this.#state === 'closed';
   }
 
   get #storesOutcome(): boolean {
