@@ -5,6 +5,7 @@
 // in `service/service-ports.ts` describes the methods that the service calls.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   type FetchSchemasRequest,
@@ -52,6 +53,7 @@ export interface RegistryHostOptions {
   readonly configs: ConfigCache;
   readonly cluster: Pick<ClusterLink, 'catchUp' | 'peers'>;
   readonly controller: ControllerGate;
+  readonly tasks: Tasks;
   readonly internalTopics: InternalTopics;
   readonly replicas: ReplicaManager;
   readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
@@ -88,13 +90,12 @@ export class RegistryHost implements RegistryLog {
   /** Undefined if there can be no other brokers. */
   readonly #calls: LeaderCalls | undefined;
   readonly feed: ViewFeed;
-  #feeding: Promise<void> | undefined;
   /** Callers that arrive during a catch-up share the next one, because the running one may have an older end. */
   #lastCatchUp: Promise<unknown> = Promise.resolve();
   #nextCatchUp: Promise<RegistryState | RegistryUnavailable> | undefined;
 
   constructor(options: RegistryHostOptions) {
-    const waits = new RegistryWaits(options.ports);
+    const waits = new RegistryWaits(options.ports.clock, options.tasks);
     const pages = new ReplicaPages({ ...options, waits });
     const { peers } = options.cluster;
     this.#options = options;
@@ -112,7 +113,7 @@ export class RegistryHost implements RegistryLog {
   }
 
   start(): void {
-    this.#feeding = this.feed.run();
+    this.#options.tasks.run(() => this.feed.run());
   }
 
   /** The metadata or the role of the replica has changed. */
@@ -121,13 +122,7 @@ export class RegistryHost implements RegistryLog {
   }
 
   stop(): void {
-    this.#waits.stop();
     this.#calls?.close();
-  }
-
-  /** Resolves when the view no longer reads the log. */
-  async finish(): Promise<void> {
-    await this.#feeding;
   }
 
   get leads(): boolean {

@@ -33,6 +33,7 @@ export function runningRegistry(
   const { caudalRemoteUrl, caudalRemoteVolumesId } = context.loaded.config;
   const host = new RegistryHost({
     ...context,
+    tasks: context.tasks.child('registry'),
     volumesId: caudalRemoteUrl === '' ? caudalRemoteVolumesId : '',
     clusterId: storage.identity.clusterId,
     replicas,
@@ -67,6 +68,5 @@ export function runningRegistry(
     onMetadata: () => host.onChange(),
     onLateLeader: () => host.onChange(),
     stop: () => host.stop(),
-    finish: () => host.finish(),
   };
 }
