@@ -6,6 +6,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { BatchVerdict } from './rules/batch-verdict.ts';
 import { Prng } from '../../../common/base/prng.ts';
+import { Tasks } from '../../../common/flow/tasks.ts';
+import { systemClock } from '../../../common/os/clock.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
 import { systemTimers } from '../../../common/os/timers.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
@@ -83,6 +85,7 @@ const summary = (verdict: BatchVerdict): string[] =>
 /** `orders-value` has the id 1, and `other` has the id 2. */
 class Fixture {
   readonly directory = new TestDirectory();
+  readonly tasks: Tasks;
   readonly judge: BatchJudge;
   /** The limits of the waits end only when the test calls these. */
   readonly limits = new Set<() => void>();
@@ -96,11 +99,13 @@ class Fixture {
     };
     const timers = { ...systemTimers, after };
     const checks = simSchemaChecks(systemTimers);
+    this.tasks = new Tasks({ clock: systemClock, timers }, 'test');
     this.judge = new BatchJudge({
       directory: this.directory,
       checks,
       compression: nodeCompression,
       timers,
+      tasks: this.tasks,
       ...options,
     });
     this.topic = topicWith(settings);
@@ -348,4 +353,17 @@ test('decompressed batches that wait have a common limit of memory, which their 
   caughtUp.resolve(undefined);
   assert.deepEqual(summary(await first), ['0 refused unknown-id']);
   assert.deepEqual(summary(await fixture.verdict(packed)), ['0 refused unknown-id']);
+});
+
+test('the stop of the broker refuses a batch whose check has not ended', async () => {
+  const checks = {
+    ...simSchemaChecks(systemTimers),
+    checkContents: () => new Promise<never>(() => undefined),
+  };
+  const fixture = new Fixture({ 'caudal.schema.content': 'reject' }, { checks });
+  const faults = fixture.faults(record(withId(1)));
+  await nextTurn();
+  fixture.tasks.cancel();
+  assert.deepEqual(await faults, ['0 refused unchecked']);
+  assert.equal(fixture.limits.size, 0);
 });

@@ -4,6 +4,7 @@
 // A *verdict* is the list of the faults of a batch. The *action* of a fault says if the batch is refused, or is only reported and passes.
 
 import { assert } from '../../../common/base/assert.ts';
+import { type Tasks, timedOut } from '../../../common/flow/tasks.ts';
 import type { ValidationAction } from '../../../common/admin-api/validation-report.ts';
 import { type Compression, compressionCodec, DecompressionError } from '../../../common/port/compression.ts';
 import type { RecordType, SchemaChecks, WholeSchema } from '../../../common/port/schema-checks.ts';
@@ -24,6 +25,7 @@ export interface BatchJudgeOptions {
   readonly checks: Pick<SchemaChecks, 'recordTypes' | 'checkContents'>;
   readonly compression: Compression;
   readonly timers: Timers;
+  readonly tasks: Tasks;
 }
 
 export interface JudgedTopic {
@@ -60,7 +62,6 @@ export class BatchJudge {
   readonly #recordTypes = new WeakMap<WholeSchema, TypesByIndexes>();
   readonly #decompressions = new ConcurrencyLimit(limits.decompressionsMax);
   #decompressedBytes = 0;
-  readonly #giveUps = new Set<(reason: string) => void>();
 
   constructor(options: BatchJudgeOptions) {
     this.#options = options;
@@ -75,28 +76,18 @@ export class BatchJudge {
   }
 
   /** `records` is a batch with a valid header. Its bytes must not change until the verdict is there. */
-  judge(judged: JudgedTopic, records: Uint8Array): Promise<BatchVerdict> {
+  async judge(judged: JudgedTopic, records: Uint8Array): Promise<BatchVerdict> {
     const topic = this.#validationOf(judged);
     const batch: PendingBatch = { topic, records, actionIfLate: strictestAction(topic), isLate: false };
-    const { promise, resolve, reject } = Promise.withResolvers<BatchVerdict>();
-    const giveUp = (reason: string): void => {
-      batch.isLate = true;
-      resolve([uncheckedFault(batch.actionIfLate, reason)]);
-    };
-    const timer = this.#options.timers.after(limits.waitMsMax, () =>
-      giveUp(`the check has not ended within ${limits.waitMsMax / 1000} s`),
-    );
-    this.#giveUps.add(giveUp);
-    topic.waits.run(() => this.#open(batch)).then(resolve, reject);
-    return promise.finally(() => {
-      timer.cancel();
-      this.#giveUps.delete(giveUp);
-    });
-  }
-
-  /** Ends all waits. */
-  stop(): void {
-    for (const giveUp of this.#giveUps) giveUp('the broker stops');
+    const { tasks } = this.#options;
+    const check = topic.waits.run(() => this.#open(batch));
+    const verdict = await tasks.withTimeout(check, limits.waitMsMax);
+    if (verdict !== timedOut) return verdict;
+    batch.isLate = true;
+    const reason = tasks.isStopped
+      ? 'the broker stops'
+      : `the check has not ended within ${limits.waitMsMax / 1000} s`;
+    return [uncheckedFault(batch.actionIfLate, reason)];
   }
 
   #validationOf({ name, config }: JudgedTopic): TopicValidation {

@@ -25,15 +25,16 @@ export async function loadSchemaUse(): Promise<SchemaUseCode> {
 
 /** `directory` is undefined if this broker has no registry. */
 export function validationPart(
-  { brokerId, ports }: BrokerContext,
+  { brokerId, ports, tasks }: BrokerContext,
   { replicas }: PartitionsPart,
   { appendPath }: ProducePath,
   directory: SchemaDirectory | undefined,
 ): ValidationPart {
   const validation = onDemand({
     importCode: () => import('./routes/produce-validation.ts'),
-    create: ({ ProduceValidation }) => new ProduceValidation({ brokerId, ports, appendPath, directory }),
-    stop: (loaded) => loaded.stop(),
+    create: ({ ProduceValidation }) =>
+      new ProduceValidation({ brokerId, ports, tasks: tasks.child('validation'), appendPath, directory }),
+    stop: () => undefined,
   });
   const validationFindings = (): readonly ValidationFinding[] => validation.loaded?.findings.findings() ?? [];
   return {
@@ -46,6 +47,5 @@ export function validationPart(
           batches,
         ]),
       ),
-    stop: () => validation.stop(),
   };
 }

@@ -9,6 +9,7 @@
 
 import { assert } from '../../../../common/base/assert.ts';
 import { principalText } from '../../../../common/base/principal.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type {
   ProduceRequestPartitionData,
@@ -34,6 +35,7 @@ import { sequenceOf } from '../../../server/api/produce/refused-batches.ts';
 export interface ProduceValidationOptions {
   readonly brokerId: number;
   readonly ports: Pick<BrokerPorts, 'schemaChecks' | 'compression' | 'timers' | 'clock' | 'logger'>;
+  readonly tasks: Tasks;
   readonly appendPath: Pick<AppendPath, 'validate'>;
   /** Undefined if this broker has no registry. */
   readonly directory: SchemaDirectory | undefined;
@@ -52,10 +54,10 @@ export class ProduceValidation {
   readonly #verdicts = new WeakMap<ProduceRequestPartitionData, KeptVerdict>();
 
   constructor(options: ProduceValidationOptions) {
-    const { directory, ports } = options;
+    const { directory, ports, tasks } = options;
     const { schemaChecks: checks, compression, timers } = ports;
     this.#options = options;
-    this.#judge = directory && new BatchJudge({ directory, checks, compression, timers });
+    this.#judge = directory && new BatchJudge({ directory, checks, compression, timers, tasks });
     this.findings = new FindingList(ports.clock, ports.logger);
   }
 
@@ -114,10 +116,6 @@ export class ProduceValidation {
     }
     const code = this.#judge === undefined ? errorCode.POLICY_VIOLATION : errorCode.NOT_ENOUGH_REPLICAS;
     return produce.refuse(topic, data, code, fault.message);
-  }
-
-  stop(): void {
-    this.#judge?.stop();
   }
 
   #verdictNow(topic: HostedTopic, data: ProduceRequestPartitionData): BatchVerdict | undefined {
