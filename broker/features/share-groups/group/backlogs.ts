@@ -15,7 +15,7 @@ import type { ShareLeaderDependencies } from '../leader/share-dependencies.ts';
 import { summaryOf } from './start-offsets.ts';
 
 export interface BacklogDependencies
-  extends Pick<ShareLeaderDependencies, 'clock' | 'timers' | 'image' | 'replicas' | 'shareStates' | 'peers'> {
+  extends Pick<ShareLeaderDependencies, 'clock' | 'tasks' | 'image' | 'replicas' | 'shareStates' | 'peers'> {
   /** Describes a partition that this broker leads. */
   readonly describe: (key: SharePartitionKey) => Promise<QueueStatus | StateResult>;
 }
@@ -32,7 +32,7 @@ export async function progressOf(
   groupId: string,
   places: readonly PartitionOfTopic[],
 ): Promise<ShareProgress[]> {
-  const { image, replicas, timers, clock, peers, describe } = dependencies;
+  const { image, replicas, tasks, clock, peers, describe } = dependencies;
   const startOffsets = new Map<PartitionOfTopic, number>();
   const depths = new Map<PartitionOfTopic, Depth>();
   // A replica has a `leader` object only on the broker that leads the partition.
@@ -58,10 +58,7 @@ export async function progressOf(
       for (const [place, depth] of await depthsAt(peers, leader, groupId, led)) depths.set(place, depth);
     }),
   ];
-  const { promise: timeout, resolve } = Promise.withResolvers<void>();
-  const timer = timers.after(timeoutMs, resolve);
-  await Promise.race([Promise.all(lookups), timeout]);
-  timer.cancel();
+  await tasks.withTimeout(Promise.all(lookups), timeoutMs);
   return places.map((place) => {
     const startOffset = startOffsets.get(place);
     const depth = depths.get(place);

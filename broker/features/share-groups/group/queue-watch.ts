@@ -7,8 +7,8 @@
 // partition.
 
 import type { BrokerId, TopicId } from '../../../../common/base/brand.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
-import type { TimerHandle, Timers } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { describeSharePartitionsApi } from '../../../../common/protocol/generated/describe-share-partitions.ts';
 import { each } from '../../../core/group/consumer/partitions.ts';
@@ -22,7 +22,7 @@ import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 
 export interface QueueWatchOptions {
-  readonly timers: Timers;
+  readonly tasks: Tasks;
   readonly image: () => MetadataImage;
   readonly groups: Pick<CoordinatorHost, 'shards'>;
   readonly replicas: Pick<ReplicaManager, 'visibleTopicById'>;
@@ -38,9 +38,8 @@ const timeoutMs = 10_000;
 
 export class QueueWatch {
   readonly #options: QueueWatchOptions;
-  /** `watching` includes the pause between two rounds. */
-  #phase: 'idle' | 'watching' | 'stopped' = 'idle';
-  #timer: TimerHandle | undefined;
+  /** Also true in the pause between two rounds. */
+  #isWatching = false;
   /** Number of partitions that their leader did not describe in the last round. */
   unmeasured = 0;
 
@@ -50,19 +49,22 @@ export class QueueWatch {
 
   /** Begins the rounds, which go on while this broker coordinates a share group. */
   start(): void {
-    if (this.#phase !== 'idle') return;
-    this.#phase = 'watching';
-    void this.#round();
+    if (!this.#isWatching) this.#options.tasks.run(() => this.#watch());
   }
 
   stop(): void {
-    this.#phase = 'stopped';
-    this.#timer?.cancel();
     this.#options.peers?.close();
   }
 
-  async #round(): Promise<void> {
-    const { groups, timers } = this.#options;
+  async #watch(): Promise<void> {
+    this.#isWatching = true;
+    while (await this.#round()) if (!(await this.#options.tasks.sleep(pauseMs))) break;
+    this.#isWatching = false;
+  }
+
+  /** Returns true if another round must follow. */
+  async #round(): Promise<boolean> {
+    const { groups, tasks } = this.#options;
     const all = [...groups.shards()].flatMap(({ machine }) => [...(machine?.shareGroups() ?? [])]);
     // Leaders that have failed to respond are skipped for the rest of the round. Otherwise each group would wait for the timeout
     // again.
@@ -70,11 +72,10 @@ export class QueueWatch {
     let unmeasured = 0;
     for (const group of all) {
       unmeasured += await this.#describe(group, silent);
-      if (this.#phase === 'stopped') return;
+      if (tasks.isStopped) return false;
     }
     this.unmeasured = unmeasured;
-    if (all.length === 0) this.#phase = 'idle';
-    else this.#timer = timers.after(pauseMs, () => void this.#round());
+    return all.length > 0;
   }
 
   /** Returns the number of partitions without a description. */

@@ -9,9 +9,10 @@
 // resolves when the result is committed. `isWanted` tells a call to a share coordinator whether to retry.
 
 import { assert } from '../../../../common/base/assert.ts';
+import { backoffMs } from '../../../../common/base/backoff.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
-import { sleep, type Timers } from '../../../../common/port/timers.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import { partitionsOf } from '../../../core/group/consumer/partitions.ts';
 import type { StartOffsets } from '../rules/group/share-state-work.ts';
@@ -27,7 +28,7 @@ export interface StateWorkerDependencies {
   readonly groups: Pick<CoordinatorHost, 'ask' | 'machineOf'>;
   readonly shareStates: ShareStates;
   readonly clock: Clock;
-  readonly timers: Timers;
+  readonly tasks: Tasks;
   readonly logger: Logger;
 }
 
@@ -68,7 +69,8 @@ export class StateWorker {
   }
 
   onGroupChanged(groupId: string): void {
-    if (!this.#working.has(groupId) && this.#hasWork(groupId)) void this.#workUntilDone(groupId);
+    if (!this.#working.has(groupId) && this.#hasWork(groupId))
+      this.#dependencies.tasks.run(() => this.#workUntilDone(groupId));
   }
 
   /** True while a reset of the group runs. No member may join then, because it would get records by the old state. */
@@ -82,9 +84,9 @@ export class StateWorker {
   }
 
   async #workUntilDone(groupId: string): Promise<void> {
-    const { timers, logger } = this.#dependencies;
+    const { tasks, logger } = this.#dependencies;
     this.#working.add(groupId);
-    for (let failures = 0; this.#hasWork(groupId); ) {
+    for (let failures = 0; !tasks.isStopped && this.#hasWork(groupId); ) {
       const code = await this.work(groupId);
       if (code === errorCode.NONE) continue;
       if (failures === 2)
@@ -92,9 +94,7 @@ export class StateWorker {
           groupId,
           error: errorName(code),
         });
-      const backoffMs = Math.min(retryMsMax, retryMs * 2 ** failures);
-      failures++;
-      await sleep(timers, backoffMs);
+      await tasks.sleep(backoffMs(failures++, retryMs, retryMsMax));
     }
     this.#working.delete(groupId);
   }

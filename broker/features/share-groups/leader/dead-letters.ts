@@ -7,6 +7,7 @@
 // `tracker.dead` lists the records whose dead letters are due. `tracker.archive(count)` finishes the first `count` of them.
 
 import { releaseChunks } from '../../../../common/base/chunk.ts';
+import { backoffMs } from '../../../../common/base/backoff.ts';
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { batchHeaderBytes, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';
 import { encodeBatch, type KafkaRecord, type RecordHeader } from '../../../../common/protocol/record.ts';
@@ -124,9 +125,7 @@ export class DeadLetters {
     if (result !== this.problem)
       dependencies.logger.warn('dead letters cannot be written: their records wait', fields);
     this.problem = result;
-    const backoffMs = Math.min(retryMs.first * 2 ** this.#failures, retryMs.max);
-    this.#failures++;
-    const timer = dependencies.timers.after(backoffMs, () => {
+    const timer = dependencies.tasks.after(backoffMs(this.#failures++, retryMs.first, retryMs.max), () => {
       this.#phase = { kind: 'idle' };
       onChange();
     });

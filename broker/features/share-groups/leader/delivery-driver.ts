@@ -136,7 +136,7 @@ export class DeliveryDriver {
   #setTimer(at: number): void {
     this.#timer?.cancel();
     this.#timerAt = at;
-    this.#timer = this.#options.dependencies.timers.after(Math.max(1, Math.ceil(at - this.#now)), () => {
+    this.#timer = this.#options.dependencies.tasks.after(Math.max(1, Math.ceil(at - this.#now)), () => {
       this.#timerAt = Infinity;
       this.tracker.expire(this.#now);
       this.settle();

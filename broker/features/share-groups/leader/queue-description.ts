@@ -12,7 +12,7 @@ const checkTimeoutMs = 5_000;
 
 /** Loads the share partition if necessary, so it also answers for a group without members. */
 export async function describeQueue(
-  { timers }: Pick<ShareLeaderDependencies, 'timers'>,
+  { tasks }: Pick<ShareLeaderDependencies, 'tasks'>,
   partitions: SharePartitionRegistry,
   key: SharePartitionKey,
 ): Promise<QueueStatus | StateResult> {
@@ -20,8 +20,6 @@ export async function describeQueue(
   // refreshes the stored state, and its `driver` exists only while that state is loaded.
   const led = partitions.open(key);
   if (!(led instanceof SharePartitionLeader)) return led;
-  const { promise: timeout, resolve } = Promise.withResolvers<void>();
-  const timer = timers.after(checkTimeoutMs, resolve);
   const inspect = async (): Promise<void> => {
     await led.inspect();
     // With order per key, a record counts as ready until its key is known. So the description waits for the scan.
@@ -30,8 +28,7 @@ export async function describeQueue(
       if (led.driver?.scanner.hasFailed === true) return;
     }
   };
-  await Promise.race([inspect(), timeout]);
-  timer.cancel();
+  await tasks.withTimeout(inspect(), checkTimeoutMs);
   const result = led.error ??
     led.status ?? { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null };
   // If the state is still not loaded and no member waits for it, the load ends, so that pending loads do not pile up.

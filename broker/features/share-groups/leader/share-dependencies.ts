@@ -1,5 +1,6 @@
 // The ports and the other parts of the broker that the leader of share partitions uses.
 
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { BrokerPorts } from '../../../ports.ts';
@@ -14,6 +15,7 @@ import type { ShareStates } from '../share-states.ts';
 
 export interface ShareLeaderDependencies
   extends Pick<BrokerPorts, 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression'> {
+  readonly tasks: Tasks;
   readonly replicas: ReplicaManager;
   /** `mayBeReplaced` is true if this broker's session with the controller has expired. */
   readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;

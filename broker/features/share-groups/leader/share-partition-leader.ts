@@ -9,7 +9,7 @@
 // the member id.
 
 import { assert } from '../../../../common/base/assert.ts';
-import type { TimerHandle } from '../../../../common/port/timers.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { QueueDepth } from '../rules/partition/delivery-tracker.ts';
 import type { ShareSettings } from '../rules/share-settings.ts';
@@ -73,7 +73,7 @@ export class SharePartitionLeader implements FetchWaiter {
   #isChecking = false;
   /** The check that is requested and has not begun. Callers cannot share a running check, which may have read an older state. */
   #nextCheck: PromiseWithResolvers<void> | undefined;
-  #idleTimer: TimerHandle;
+  readonly #tasks: Tasks;
   /** True if a member has left, or `inspect` was called, in the current idle period. The partition then stays for one more. */
   #wasUsed = false;
   /** Why this object has ended, or undefined while it is in use. After the end, the next request creates a new one. */
@@ -84,7 +84,11 @@ export class SharePartitionLeader implements FetchWaiter {
     this.#settings = options.settings;
     this.log = new ShareLog(options.dependencies, options.leader);
     this.configure(options.settings);
-    this.#idleTimer = this.#afterIdleTime();
+    this.#tasks = options.dependencies.tasks.child('partition');
+    this.#tasks.repeat(shareLimits.idlePartitionMs, () => {
+      this.#endIdlePeriod();
+      return shareLimits.idlePartitionMs;
+    });
     // This object waits on the partition like a consumer's fetch (false: not a follower's), and gets `onPartitionChange` calls.
     options.leader.fetches.add(this, false);
   }
@@ -256,25 +260,22 @@ export class SharePartitionLeader implements FetchWaiter {
     else this.#driver?.onChange();
   }
 
-  /** Starts an idle period. At its end, an unused partition is dropped, and any other one is checked. */
-  #afterIdleTime(): TimerHandle {
-    return this.#options.dependencies.timers.after(shareLimits.idlePartitionMs, () => {
-      // A tracker is *at rest* if it has no locks, no waiting dead letters and no uncommitted changes.
-      const isIdle = !this.#wasUsed && this.#members.size === 0 && this.#driver?.tracker.isAtRest !== false;
-      if (isIdle) return this.end(notLeader);
-      this.#wasUsed = false;
-      this.#idleTimer = this.#afterIdleTime();
-      // The group may have been reset or deleted although this partition is in use. A session can outlive the membership of its
-      // client, and dead letters can wait without any member.
-      void this.check();
-    });
+  /** An unused partition is dropped, and any other one is checked. */
+  #endIdlePeriod(): void {
+    // A tracker is *at rest* if it has no locks, no waiting dead letters and no uncommitted changes.
+    const isIdle = !this.#wasUsed && this.#members.size === 0 && this.#driver?.tracker.isAtRest !== false;
+    if (isIdle) return this.end(notLeader);
+    this.#wasUsed = false;
+    // The group may have been reset or deleted although this partition is in use. A session can outlive the membership of its
+    // client, and dead letters can wait without any member.
+    void this.check();
   }
 
   end(error: StateResult): void {
     if (this.error !== undefined) return;
     this.error = error;
     this.#unload(error);
-    this.#idleTimer.cancel();
+    this.#tasks.cancel();
     this.#options.leader.fetches.remove(this);
     this.#options.onEnd();
     this.#wake();

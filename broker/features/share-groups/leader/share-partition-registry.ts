@@ -16,7 +16,6 @@ const idOf = ({ groupId, topicId, partition }: SharePartitionKey): string =>
 export class SharePartitionRegistry {
   readonly #dependencies: ShareLeaderDependencies;
   readonly #partitions = new Map<string, SharePartitionLeader>();
-  #isClosed = false;
 
   constructor(dependencies: ShareLeaderDependencies) {
     this.#dependencies = dependencies;
@@ -38,7 +37,7 @@ export class SharePartitionRegistry {
     if (topic === undefined) return { errorCode: errorCode.UNKNOWN_TOPIC_ID, errorMessage: null };
     const leader = replicas.leaderOf(topic, partition);
     if ('errorCode' in leader) return { errorCode: leader.errorCode, errorMessage: leader.message };
-    return this.#isClosed ? notLeader : leader;
+    return this.#dependencies.tasks.isStopped ? notLeader : leader;
   }
 
   get(key: SharePartitionKey): SharePartitionLeader | undefined {
@@ -74,8 +73,8 @@ export class SharePartitionRegistry {
     }
   }
 
+  /** Call it when the tasks are cancelled. */
   close(): void {
-    this.#isClosed = true;
     for (const partition of this.all()) partition.end(notLeader);
   }
 }

@@ -30,12 +30,17 @@ export interface ShareMembersPart extends Part {
 }
 
 export function shareMembersPart(
-  { ports, cluster, image }: BrokerContext,
+  { ports, tasks, cluster, image }: BrokerContext,
   { replicas, leaderOffsets, lookUps }: PartitionsPart,
   { groups, memberGate: gate, setExternalProgress }: GroupsPart,
   { shareStates, describeHere }: Pick<ShareStatePart & ShareLeaderPart, 'shareStates' | 'describeHere'>,
 ): ShareMembersPart {
-  const stateWorker = new StateWorker({ ...ports, groups, shareStates });
+  const stateWorker = new StateWorker({
+    ...ports,
+    tasks: tasks.child('share-state-work'),
+    groups,
+    shareStates,
+  });
   const dependencies = {
     ...ports,
     groups,
@@ -53,7 +58,12 @@ export function shareMembersPart(
     reset: (groupId, request) =>
       resetShareGroup(dependencies, groups.machineOf(groupId)!.shareGroup(groupId)!, request),
   });
-  const watch = new QueueWatch({ ...dependencies, peers: cluster.peers?.('queue-watch'), describeHere });
+  const watch = new QueueWatch({
+    ...dependencies,
+    tasks: tasks.child('queue-watch'),
+    peers: cluster.peers?.('queue-watch'),
+    describeHere,
+  });
   return {
     stateWorker,
     routes: shareGroupRoutes.map((routeOf) => routeOf(dependencies)),

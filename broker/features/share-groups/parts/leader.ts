@@ -33,7 +33,7 @@ export function shareLeaderPart(
   readPath: ReadPath,
 ): ShareLeaderPart {
   const { ports, cluster, deadlines, internalTopics, image, config, traffic } = context;
-  let isStopped = false;
+  const tasks = context.tasks.child('share-leader');
   let leaders: BrokerPeers | undefined;
   const requests = onDemand({
     importCode: () => import('../routes/leader/share-requests.ts'),
@@ -49,7 +49,7 @@ export function shareLeaderPart(
         internalTopics,
         peers,
       };
-      return new code.ShareRequests({ ...ports, ...parts, image, config }, traffic);
+      return new code.ShareRequests({ ...ports, ...parts, tasks, image, config }, traffic);
     },
     stop: ({ leader }) => leader.close(),
   });
@@ -65,7 +65,7 @@ export function shareLeaderPart(
     describeHere: async (key) => (requests.loaded ?? (await requests.load())).isDescribed(key),
     shareProgress: (groupId, places) =>
       withRequests((loaded) => {
-        if (!isStopped) leaders ??= cluster.peers?.('share-backlog');
+        if (!tasks.isStopped) leaders ??= cluster.peers?.('share-backlog');
         return loaded.progress(groupId, places, leaders);
       }),
     routes: [
@@ -79,7 +79,7 @@ export function shareLeaderPart(
       if (before.configs !== configs || before.features !== features) shareLeader()?.configure();
     },
     stop() {
-      isStopped = true;
+      tasks.cancel();
       requests.stop();
       leaders?.close();
     },

@@ -24,12 +24,13 @@ export interface ShareStatePart extends Part {
 }
 
 export function shareStatePart(
-  { ports, brokerId, metadata, config, cluster, internalTopics }: BrokerContext,
+  { ports, tasks, brokerId, metadata, config, cluster, internalTopics }: BrokerContext,
   { replicas, membership, coordinatorReads }: PartitionsPart,
 ): ShareStatePart {
   const listeners: DeadLetterListener[] = [];
   const host = new ShareStateHost({
     ...ports,
+    tasks: tasks.child('share-state'),
     brokerId,
     metadata,
     membership,

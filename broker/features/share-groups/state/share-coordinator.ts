@@ -1,6 +1,6 @@
 // The share coordinator of this broker. It has a `StateShard` for each partition of `__share_group_state` that this broker leads.
 
-import type { TimerHandle } from '../../../../common/port/timers.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataDelta } from '../../../core/metadata/delta.ts';
@@ -25,6 +25,7 @@ import { StateShard, type StateShardDependencies } from './state-shard.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 
 export interface ShareCoordinatorOptions extends Omit<ShardDependencies, 'store' | 'scheduleFlush' | 'time'> {
+  readonly tasks: Tasks;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly replicas: ReplicaManager;
   readonly config: () => BrokerConfig;
@@ -34,7 +35,6 @@ export interface ShareCoordinatorOptions extends Omit<ShardDependencies, 'store'
 
 export class ShareCoordinator {
   readonly #shards: CoordinatorShards<StateShard>;
-  #reminder: TimerHandle;
 
   constructor(options: ShareCoordinatorOptions) {
     const { metadata, replicas, clock, timers, config } = options;
@@ -60,14 +60,10 @@ export class ShareCoordinator {
       sweepIntervalMs: () => shareStateLimits.pruneIntervalMs,
     });
     this.#shards.start();
-    this.#reminder = this.#nextReminder(options);
-  }
-
-  #nextReminder(options: ShareCoordinatorOptions): TimerHandle {
-    return options.timers.after(shareStateLimits.deadLetterReminderMs, () => {
-      this.#reminder = this.#nextReminder(options);
+    options.tasks.repeat(shareStateLimits.deadLetterReminderMs, () => {
       const keys = [...this.shards()].flatMap(({ machine }) => machine?.archiving() ?? []);
       if (keys.length > 0) options.onWaitingDeadLetters(keys);
+      return shareStateLimits.deadLetterReminderMs;
     });
   }
 
@@ -126,7 +122,6 @@ export class ShareCoordinator {
   }
 
   stop(): void {
-    this.#reminder.cancel();
     this.#shards.close();
   }
 }

@@ -2,7 +2,8 @@
 // errors. When the coordinator changes, a pending operation goes to the new one at once, because the old one may never respond.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
-import type { Timers } from '../../../../common/port/timers.ts';
+import { backoffMs } from '../../../../common/base/backoff.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataDelta } from '../../../core/metadata/delta.ts';
@@ -33,7 +34,7 @@ export interface StateRouterOptions {
   /** Undefined on the only broker of a cluster. */
   readonly peers: Pick<BrokerPeers, 'call' | 'close'> | undefined;
   readonly config: () => BrokerConfig;
-  readonly timers: Timers;
+  readonly tasks: Tasks;
 }
 
 const backoffMsMin = 10;
@@ -54,14 +55,16 @@ export class StateRouter {
   readonly #client: ShareStateClient | undefined;
   /** Attempts that wait for another broker. */
   readonly #sent = new Set<StateAttempt>();
-  /** One function for each call that waits in its back-off. The function ends that wait early. */
-  readonly #pauses = new Set<() => void>();
-  #isStopped = false;
+  readonly #tasks: Tasks;
+  /** Owns the back-offs of the calls. A change of the coordinators ends them early, and replaces it. */
+  #pauses: Tasks;
 
   constructor(options: StateRouterOptions, local: Pick<ShareCoordinator, 'ask'>) {
     const { peers, config } = options;
     this.#options = options;
     this.#local = local;
+    this.#tasks = options.tasks.child('router');
+    this.#pauses = this.#tasks.child('back-off');
     this.#client = peers && new ShareStateClient(peers, config().shareCoordinatorWriteTimeoutMs + responseMs);
   }
 
@@ -71,11 +74,11 @@ export class StateRouter {
     command: StateCommand<Name>,
     isWanted: IsWanted = () => true,
   ): Promise<StateResponse<Name>> {
-    for (let backoffMs = backoffMsMin; ; backoffMs = Math.min(2 * backoffMs, backoffMsMax)) {
+    for (let failures = 0; ; failures++) {
       const result = await this.#attempt(name, command);
-      if (this.#isStopped || !this.#isRetriable(result, command)) return result;
-      await this.#pause(backoffMs);
-      if (this.#isStopped || !isWanted()) return result;
+      if (this.#tasks.isStopped || !this.#isRetriable(result, command)) return result;
+      await this.#pauses.sleep(backoffMs(failures, backoffMsMin, backoffMsMax));
+      if (this.#tasks.isStopped || !isWanted()) return result;
     }
   }
 
@@ -91,13 +94,13 @@ export class StateRouter {
     command: StateCommand<StateOperation>,
   ): Promise<StateResponse<StateOperation>> {
     const { metadata, topics, brokerId } = this.#options;
-    if (!this.#isStopped && !metadata.image().topics.visibleByName.has(shareStateTopic.name)) {
+    if (!this.#tasks.isStopped && !metadata.image().topics.visibleByName.has(shareStateTopic.name)) {
       if (!hasShareGroups(metadata.image().features))
         return stateFailure(errorCode.UNSUPPORTED_VERSION, 'The level of share.version is 0.');
       await topics.ensure(shareStateTopic);
     }
     const to = this.#coordinatorOf(command);
-    if (this.#isStopped || to === undefined) return stateFailure(errorCode.COORDINATOR_NOT_AVAILABLE);
+    if (this.#tasks.isStopped || to === undefined) return stateFailure(errorCode.COORDINATOR_NOT_AVAILABLE);
     const client = this.#client;
     if (to === brokerId || client === undefined) return this.#local.ask(name, command);
     return new Promise((resolve) => {
@@ -124,29 +127,17 @@ export class StateRouter {
     return leader === noLeader ? undefined : leader;
   }
 
-  #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        this.#pauses.delete(end);
-        resolve();
-      };
-      const timer = this.#options.timers.after(ms, end);
-      this.#pauses.add(end);
-    });
-  }
-
   onMetadata({ topics }: MetadataDelta): void {
     if (!topics.changed.values().some(({ after }) => after.name === shareStateTopic.name)) return;
     for (const { to, command, settle } of this.#sent)
       if (this.#coordinatorOf(command) !== to) settle(stateFailure(errorCode.NOT_COORDINATOR));
-    for (const end of this.#pauses) end();
+    this.#pauses.cancel();
+    this.#pauses = this.#tasks.child('back-off');
   }
 
   stop(): void {
-    this.#isStopped = true;
+    this.#tasks.cancel();
     for (const { settle } of this.#sent) settle(stateFailure(errorCode.COORDINATOR_NOT_AVAILABLE));
-    for (const end of this.#pauses) end();
     this.#options.peers?.close();
   }
 }
