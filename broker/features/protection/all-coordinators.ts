@@ -1,6 +1,7 @@
 // Sends a request to each broker that coordinates groups. The request names the partitions of `__consumer_offsets` that the receiver must
 // lead. So no group is missed while a coordinator moves.
 
+import { timedOut } from '../../../common/flow/tasks.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import { offsetsTopicName } from '../../host/coordinator/internal-topics.ts';
@@ -22,7 +23,7 @@ type CoordinatorResponses<Response> =
 
 /** `here` answers for this broker. */
 export async function askCoordinators<Request, Response extends { errorCode: number }>(
-  { metadata, calls }: ReaderDependencies,
+  { metadata, calls, tasks }: ReaderDependencies,
   api: Api<Request, Response>,
   requestFor: (shards: number[]) => Request,
   here: (request: Request) => Promise<Response>,
@@ -34,7 +35,9 @@ export async function askCoordinators<Request, Response extends { errorCode: num
     Array.from(byLeader, async ([leader, shards]) => {
       // A broker of Apache Kafka or of an older release does not know the request. Its groups are left out, without an error.
       if (calls.lacksOwnApis(leader)) return undefined;
-      const response = await calls.ask(leader, api, requestFor(shards), here);
+      // The coordinator of this broker may wait for a commit that cannot come after the stop.
+      const response = await tasks.withTimeout(calls.ask(leader, api, requestFor(shards), here), Infinity);
+      if (response === timedOut) return 'the broker stops';
       if (response?.errorCode === errorCode.NONE) return void responses.push(response);
       return leader < 0
         ? `${offsetsTopicName}-${shards[0]} has no leader`

@@ -10,7 +10,7 @@
 
 import { assert } from '../../../../common/base/assert.ts';
 import { backoffMs } from '../../../../common/base/backoff.ts';
-import type { Tasks } from '../../../../common/flow/tasks.ts';
+import { type Tasks, timedOut } from '../../../../common/flow/tasks.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
@@ -87,7 +87,9 @@ export class StateWorker {
     const { tasks, logger } = this.#dependencies;
     this.#working.add(groupId);
     for (let failures = 0; !tasks.isStopped && this.#hasWork(groupId); ) {
-      const code = await this.work(groupId);
+      // The job may wait for a commit that cannot come after the stop.
+      const code = await tasks.withTimeout(this.work(groupId), Infinity);
+      if (code === timedOut) break;
       if (code === errorCode.NONE) continue;
       if (failures === 2)
         logger.warn('a share group waits for the state of its partitions', {
