@@ -334,7 +334,8 @@ export class ClusterNode {
       tasks: this.#tasks,
       metadata: view,
       controller,
-      replication: (own) => new Replication({ ...shared, ...own, controller, listenerName }),
+      replication: (own) =>
+        new Replication({ ...shared, ...own, health: this.health, controller, listenerName }),
       peers: (purpose) =>
         new BrokerPeers({ ...shared, listenerName, clientId: `broker-${owner.brokerId}-${purpose}` }),
       membership: (addresses, data) => {

@@ -8,6 +8,8 @@ import type { BrokerId, MonotonicMs, Offset } from '../../../common/base/brand.t
  */
 export const copyingEpoch = -1;
 
+const freshFetchMs = 500;
+
 export interface FollowerFetch {
   readonly fetchOffset: Offset;
   readonly logStartOffset: number;
@@ -26,6 +28,10 @@ export class FollowerProgress {
   logStartOffset = -1;
   /** -1 before the first fetch. */
   brokerEpoch = -1;
+  /** The last fetch since the follower has left the ISR. An earlier fetch must not add it again. */
+  fetchedOutsideAt: number = -Infinity;
+  /** Set while a dropped follower has caught up, and waits for its return to the ISR. */
+  keepsUpSince: MonotonicMs | undefined;
   /** The follower had all records of the leader at this time. */
   #caughtUpAt: MonotonicMs;
   #lastFetchAt: MonotonicMs;
@@ -36,6 +42,15 @@ export class FollowerProgress {
     this.id = id;
     this.#caughtUpAt = now;
     this.#lastFetchAt = now;
+  }
+
+  get lastFetchAt(): MonotonicMs {
+    return this.#lastFetchAt;
+  }
+
+  /** True if a recent fetch has asked for a place in the ISR. It may have met another pending proposal. */
+  asksToJoin(now: MonotonicMs): boolean {
+    return now - this.fetchedOutsideAt <= freshFetchMs;
   }
 
   onFetch({ fetchOffset, logStartOffset, brokerEpoch, logEndOffset, now }: FollowerFetch): void {

@@ -23,6 +23,7 @@ import {
 import type { ControllerGate } from '../controller/controller-gate.ts';
 import type { AckWaiter } from './ack-queue.ts';
 import { IsrProposer } from './isr-proposer.ts';
+import { LateFollowers } from './late-followers.ts';
 import type { PartitionLeader } from './partition-leader.ts';
 import { Replica } from './replica.ts';
 
@@ -35,6 +36,7 @@ class Fixture {
   readonly replica = new Replica(new StoredPartition(this.fixture.log, false));
   readonly leader: PartitionLeader;
   readonly proposed: number[][] = [];
+  lagMaxMs = 1_000;
   readonly #answers: Answer[];
 
   constructor(isr: readonly number[], answers: readonly Answer[], minInsyncReplicas = 1) {
@@ -56,9 +58,15 @@ class Fixture {
       controller: { propose: ask } as unknown as ControllerGate,
       brokerId: 1 as BrokerId,
       brokerEpoch: () => 10,
-      lagMaxMs: () => 1_000,
+      lagMaxMs: () => this.lagMaxMs,
     });
-    const context = { ...leaderOne, clock, brokers: () => brokers, proposals };
+    const lateFollowers = new LateFollowers({
+      ports: { clock, logger: silentLogger },
+      tasks: new Tasks({ clock, timers: this.timers }, 'test'),
+      brokers: () => brokers,
+      config: () => ({ caudalHealthEnable: true, brokerSessionTimeoutMs: 4_000 }),
+    });
+    const context = { ...leaderOne, clock, brokers: () => brokers, proposals, lateFollowers };
     const topic = { config: { minInsyncReplicas }, image: {} as never };
     this.leader = this.replica.lead(ledByOne(5, [1, 2, 3], isr), topic, context);
   }
@@ -71,6 +79,18 @@ class Fixture {
   fetch(follower: number, fetchOffset: number): void {
     const position = { logStartOffset: 0, fetchOffset, currentLeaderEpoch: 5, lastFetchedEpoch: -1 };
     this.leader.onFollowerFetch(follower, follower * 10, position);
+  }
+
+  /** Writes with acks=all every 100 ms. `behind` has the records that each fetching follower lacks. */
+  async writeFor(ms: number, behind: Readonly<Record<number, number>>): Promise<void> {
+    this.lagMaxMs = 30_000;
+    for (let passedMs = 0; passedMs < ms; passedMs += 100) {
+      this.append();
+      const end = this.fixture.log.logEndOffset;
+      this.leader.awaitAck(end, { onAcknowledged: () => undefined, onRefused: () => undefined }, 0);
+      for (const [id, count] of Object.entries(behind)) this.fetch(Number(id), Math.max(0, end - count));
+      await this.pass(100);
+    }
   }
 
   async pass(ms: number): Promise<void> {
@@ -137,4 +157,53 @@ test('only registered replicas with their present broker epoch can fetch as foll
   assert.equal(leader.followerError(2, 20), undefined);
   assert.equal(leader.followerError(2, 19), errorCode.NOT_LEADER_OR_FOLLOWER);
   assert.equal(leader.followerError(4, 40), errorCode.UNKNOWN_LEADER_EPOCH);
+});
+
+for (const remover of ['leader', 'controller'])
+  test(`followers that the ${remover} has removed return only with a new fetch`, async () => {
+    const fixture = new Fixture([1, 2, 3], [answerOf({ isr: [1] })], 2);
+    fixture.fetch(2, 0);
+    fixture.fetch(3, 0);
+    fixture.append();
+    if (remover === 'leader') await fixture.pass(2_000);
+    else fixture.leader.onImage({ ...ledByOne(5, [1, 2, 3], [1]), partitionEpoch: 1 });
+    assert.deepEqual([fixture.leader.isr.committed, fixture.leader.isr.proposed], [[1], undefined]);
+    fixture.fetch(3, 0);
+    assert.deepEqual(fixture.leader.isr.proposed, [1, 3]);
+  });
+
+for (const [reason, isr, minIsr, behind] of [
+  ['only the leader would remain', [1, 3], 1, {}],
+  ['min.insync.replicas needs it', [1, 2, 3], 3, { 2: 0 }],
+  ['the other follower lags too', [1, 2, 3], 2, { 2: 15 }],
+  ['it is late by one second only', [1, 2, 3], 2, { 2: 0, 3: 10 }],
+] as const)
+  test(`a follower that holds up writes stays in the ISR if ${reason}`, async () => {
+    const fixture = new Fixture(isr, [], minIsr);
+    await fixture.writeFor(5_000, behind);
+    assert.deepEqual(fixture.proposed, []);
+  });
+
+test('an unreachable leader keeps its ISR, although one follower has got the last write', async () => {
+  const fixture = new Fixture([1, 2, 3], [], 2);
+  await fixture.writeFor(100, { 2: 0, 3: 1 });
+  await fixture.pass(10_000);
+  assert.deepEqual(fixture.proposed, []);
+});
+
+test('the high watermark waits for a dropped follower until the controller has answered', async () => {
+  const fixture = new Fixture([1, 2, 3], [], 2);
+  await fixture.writeFor(3_000, { 2: 0 });
+  assert.deepEqual([fixture.proposed[0], fixture.replica.highWatermark], [[1, 2], 0]);
+});
+
+test('a dropped follower must keep up before it returns, unless the partition needs it', async () => {
+  const fixture = new Fixture([1, 2, 3], [answerOf({ isr: [1, 2] })], 2);
+  await fixture.writeFor(3_000, { 2: 0 });
+  await fixture.writeFor(500, { 2: 0, 3: 0 });
+  await fixture.writeFor(1_000, { 2: 0 });
+  await fixture.writeFor(500, { 2: 0, 3: 0 });
+  assert.deepEqual(fixture.proposed, [[1, 2]]);
+  fixture.leader.onImage({ ...ledByOne(5, [1, 2, 3], [1]), partitionEpoch: 2 });
+  assert.deepEqual(fixture.leader.isr.proposed, [1, 3]);
 });

@@ -108,9 +108,21 @@ export class IsrProposer implements IsrProposals {
       if (!(await tasks.sleep(intervalMs))) return;
       // If this process stood still, the fetches of the followers are still in its receive buffers.
       const stoodStill = ports.clock.monotonic() - dueAt > intervalMs / 2;
-      if (!stoodStill) for (const leader of this.#leaders) leader.removeLagging(lagMaxMs());
+      if (!stoodStill) this.#removeLagging();
     }
     this.#isChecking = false;
+  }
+
+  #removeLagging(): void {
+    const { ports, lagMaxMs } = this.#options;
+    const counts = new Map<BrokerId, number>();
+    for (const leader of this.#leaders) {
+      leader.removeLagging(lagMaxMs());
+      const { committed, proposed = committed } = leader.isr;
+      for (const id of committed) if (!proposed.includes(id)) counts.set(id, (counts.get(id) ?? 0) + 1);
+    }
+    for (const [follower, partitions] of counts)
+      ports.logger.warn('a follower lags, and leaves the in-sync replicas', { follower, partitions });
   }
 
   async #send(): Promise<void> {

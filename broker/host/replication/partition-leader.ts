@@ -13,6 +13,7 @@ import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { brokerStateOf, type BrokersImage } from '../../core/metadata/brokers.ts';
 import { minIsrOf, type PartitionImage } from '../../core/metadata/partition-image.ts';
 import { copyingEpoch, FollowerProgress } from '../../core/partition/follower-progress.ts';
+import { type ReplicaOffsets, replicaOffsetsOf } from '../../core/partition/held-writes.ts';
 import { lowestReplicatedOffset } from '../../core/partition/high-watermark.ts';
 import {
   type CommittedIsr,
@@ -61,12 +62,20 @@ export interface IsrProposals {
   propose(leader: PartitionLeader): void;
 }
 
+/** Keeps followers that hold up writes out of the ISR. */
+export interface FollowerWatch {
+  onWaitingWrite(leader: PartitionLeader): void;
+  /** The follower has caught up. Returns true if it joins the ISR now. */
+  admit(leader: PartitionLeader, follower: FollowerProgress): boolean;
+}
+
 /** Dependencies that all leaders on this broker share. */
 export interface LeaderContext {
   readonly brokerId: BrokerId;
   readonly clock: Pick<Clock, 'monotonic'>;
   readonly brokers: () => BrokersImage;
   readonly proposals: IsrProposals;
+  readonly lateFollowers?: FollowerWatch | undefined;
   readonly rules: () => LeaderRules;
 }
 
@@ -252,10 +261,21 @@ export class PartitionLeader implements RuledLeader {
     return this.isr.committed.length < minIsrOf(this.#image, minInsyncReplicas);
   }
 
+  get hasWaitingWrites(): boolean {
+    return !this.#acks.isEmpty;
+  }
+
+  get replicaOffsets(): ReplicaOffsets {
+    const state = { isr: this.isr.committed, addingReplicas: this.#image.addingReplicas };
+    const minIsr = minIsrOf(this.#image, this.#topic.config.minInsyncReplicas);
+    return replicaOffsetsOf(this.stored.acknowledgeableOffset, this.#followers, state, minIsr);
+  }
+
   /** Calls the waiter when all in-sync replicas have the records below `offset`, possibly before this method returns. */
   awaitAck(offset: Offset, waiter: AckWaiter, slot: number): void {
     if (offset <= this.highWatermark) return waiter.onAcknowledged(slot);
     this.#await(this.#acks, offset, waiter, slot);
+    if (this.#followers.length > 0) this.#context.lateFollowers?.onWaitingWrite(this);
   }
 
   /** Like `awaitAck`, but waits for this broker only (acks=1). */
@@ -317,6 +337,7 @@ export class PartitionLeader implements RuledLeader {
 
   #countInSync(): void {
     this.#inSync = this.#followers.filter(({ id }) => this.isr.mayContain(id));
+    for (const follower of this.#inSync) follower.fetchedOutsideAt = -Infinity;
     this.#acknowledgeStart();
   }
 
@@ -387,8 +408,9 @@ export class PartitionLeader implements RuledLeader {
     const { logStartOffset } = position;
     follower.onFetch({ fetchOffset, logStartOffset, brokerEpoch, logEndOffset, now });
     this.#acknowledgeStart();
-    if (this.isr.mayContain(follower.id)) this.#advance();
-    else this.#addCaughtUp();
+    if (this.isr.mayContain(follower.id)) return this.#advance();
+    follower.fetchedOutsideAt = now;
+    this.#addCaughtUp();
   }
 
   /** The fetches of a follower have skipped this partition up to `lastFetchAt`, because it had all records. */
@@ -403,17 +425,13 @@ export class PartitionLeader implements RuledLeader {
     // Objects below the start may be deleted already. A leader with a lower start could not serve its first records.
     const neededStart = log.remote === undefined ? -1 : log.logStartOffset;
     const brokers = this.#context.brokers();
-    this.#propose(
-      isrWithCaughtUp(
-        this.isr.committed,
-        this.#followers,
-        needed,
-        ({ id, brokerEpoch, logStartOffset }) =>
-          logStartOffset >= neededStart &&
-          brokerStateOf(brokers, id) === 'active' &&
-          brokers.get(id)?.epoch === brokerEpoch,
-      ),
-    );
+    const mayJoin = (follower: FollowerProgress): boolean =>
+      follower.asksToJoin(this.#context.clock.monotonic()) &&
+      follower.logStartOffset >= neededStart &&
+      brokerStateOf(brokers, follower.id) === 'active' &&
+      brokers.get(follower.id)?.epoch === follower.brokerEpoch &&
+      this.#context.lateFollowers?.admit(this, follower) !== false;
+    this.#propose(isrWithCaughtUp(this.isr.committed, this.#followers, needed, mayJoin));
   }
 
   /**
@@ -424,11 +442,12 @@ export class PartitionLeader implements RuledLeader {
     if (this.unnotedTail !== undefined) return this.reportRecovery();
     const now = this.#context.clock.monotonic();
     const { writtenOffset } = this.stored.log;
-    this.#propose(
-      isrWithoutLagging(this.isr.committed, this.#followers, (one) =>
-        one.isLagging(writtenOffset, now, lagMaxMs),
-      ),
-    );
+    this.removeFollowers((one) => one.isLagging(writtenOffset, now, lagMaxMs));
+  }
+
+  /** No other proposal may be pending. */
+  removeFollowers(isRemoved: (follower: FollowerProgress) => boolean): void {
+    this.#propose(isrWithoutLagging(this.isr.committed, this.#followers, isRemoved));
   }
 
   /** Tells the controller that this leader has recovered from its unclean election. Each proposal does that, so it proposes the same ISR. */

@@ -10,7 +10,7 @@ import type { StoredPartition } from '../../log/stored-partition.ts';
 import type { FollowerFetchers } from './follower/follower-fetchers.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import type { FollowerContext } from './follower/partition-follower.ts';
-import type { ConfiguredTopic, IsrProposals, LeaderContext } from './partition-leader.ts';
+import type { ConfiguredTopic, FollowerWatch, IsrProposals, LeaderContext } from './partition-leader.ts';
 import type { Replica } from './replica.ts';
 import { removedLogReason } from './replica-removals.ts';
 import { StaleLogs } from './stale-logs.ts';
@@ -22,6 +22,7 @@ export interface RolePeers {
   /** Followers need the codecs for old messages. */
   readonly compression: Compression;
   readonly proposals: IsrProposals;
+  readonly lateFollowers: FollowerWatch;
   readonly fetchers: FollowerFetchers;
   readonly brokers: () => BrokersImage;
   /**
@@ -79,6 +80,7 @@ export class ReplicaRoles {
         ...noProposals,
         propose: (leader) => options.reportRecovery?.(leader),
       },
+      lateFollowers: peers?.lateFollowers,
       rules: options.rules,
     };
     this.#followerContext = {

@@ -12,10 +12,12 @@ import type { LogStore } from '../../log/log-store.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { ControllerGate } from '../controller/controller-gate.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
+import type { NodeHealth } from '../node-health.ts';
 import { CatchUps } from './follower/catch-ups.ts';
 import type { FollowerFetchConfig } from './follower/follower-fetcher.ts';
 import { FollowerFetchers } from './follower/follower-fetchers.ts';
 import { IsrProposer } from './isr-proposer.ts';
+import { LateFollowers, type LateFollowersConfig } from './late-followers.ts';
 import type { RolePeers } from './replica-roles.ts';
 import { ReplicationThrottle } from './replication-throttle.ts';
 
@@ -29,14 +31,15 @@ export interface ReplicationOptions {
   readonly tasks: Tasks;
   readonly pool: ChunkPool;
   readonly store: LogStore;
-  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly metadata: Pick<MetadataView, 'image' | 'subscribe'>;
+  readonly health: Pick<NodeHealth, 'links'>;
   readonly controller: ControllerGate;
   readonly brokerId: BrokerId;
   /** Identifies this process in the registration of the broker. */
   readonly incarnationId: Uuid;
   /** `inter.broker.listener.name`; undefined: the first listener of each broker. */
   readonly listenerName: string | undefined;
-  readonly config: () => FollowerFetchConfig & ReplicationConfig;
+  readonly config: () => FollowerFetchConfig & ReplicationConfig & LateFollowersConfig;
 }
 
 /** The parts that replicate partitions between brokers. */
@@ -50,6 +53,7 @@ export class Replication implements ReplicationPeers {
   readonly #options: ReplicationOptions;
   readonly #tasks: Tasks;
   readonly proposals: IsrProposer;
+  readonly lateFollowers: LateFollowers;
   readonly fetchers: FollowerFetchers;
   readonly leaderThrottle: ReplicationThrottle;
   readonly catchUp: CatchUps;
@@ -88,6 +92,9 @@ export class Replication implements ReplicationPeers {
     });
     const lagMaxMs = (): number => config().replicaLagTimeMaxMs;
     this.proposals = new IsrProposer({ ports, tasks, controller, brokerId, brokerEpoch, lagMaxMs });
+    this.lateFollowers = new LateFollowers({ ports, tasks, brokers: this.brokers, config });
+    options.metadata.subscribe(() => this.lateFollowers.onMetadata());
+    options.health.links = () => this.fetchers.links();
   }
 
   brokers = (): BrokersImage => this.#options.metadata.image().brokers;

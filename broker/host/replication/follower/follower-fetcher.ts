@@ -9,6 +9,7 @@
  */
 import type { BrokerId, MonotonicMs } from '../../../../common/base/brand.ts';
 import type { Chunk, ChunkPool } from '../../../../common/base/chunk.ts';
+import type { LinkReport } from '../../../core/health/health-report.ts';
 import { copyingEpoch } from '../../../core/partition/follower-progress.ts';
 import {
   PeerConnection,
@@ -20,6 +21,7 @@ import { backoffMs } from '../../../../common/base/backoff.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { Disk } from '../../../../common/port/disk.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
 import { ConnectError, type Endpoint, isConnectable } from '../../../../common/port/network.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -31,6 +33,7 @@ import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import type { CatchUps } from './catch-ups.ts';
 import type { CopyRisk } from './copy-risk.ts';
 import { FollowerSession, type SessionChanges } from './follower-session.ts';
+import { LeaderLink } from './leader-link.ts';
 import type { FetchMode, FollowerSource, FollowerStep, PartitionFollower } from './partition-follower.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
 
@@ -43,7 +46,11 @@ export interface FollowerFetchConfig {
 }
 
 export interface FollowerFetcherOptions {
-  readonly ports: PeerPorts & { readonly clock: Clock; readonly disk: Pick<Disk, 'untilWritable'> };
+  readonly ports: PeerPorts & {
+    readonly clock: Clock;
+    readonly logger: Logger;
+    readonly disk: Pick<Disk, 'untilWritable'>;
+  };
   readonly tasks: Tasks;
   /** Memory for responses. Their records stay there as the newest part of the logs. */
   readonly pool: ChunkPool;
@@ -70,6 +77,8 @@ const answerGraceMs = 10_000;
 const assignmentMs = 500;
 /** A check of the risks looks at each partition, so not every request has one. */
 const riskCheckMs = 250;
+/** A connection that serves no partition for so long is opened again: a stale name may have led to another broker. */
+const unservedMsMax = 5_000;
 
 const retryMs = (failures: number): number => backoffMs(failures, retryMsMin, retryMsMax);
 /** The next request begins a new session at once. */
@@ -84,6 +93,8 @@ interface ProcessedResponse {
   /** Error code of the whole response. */
   readonly code: number;
   readonly bytes: number;
+  /** At least one partition has no error. */
+  readonly isServed: boolean;
   /** All partitions with records catch up fast enough to afford a pause. */
   readonly canGiveWay: boolean;
 }
@@ -93,6 +104,7 @@ export class FollowerFetcher implements FollowerSource {
   readonly #mode: FetchMode;
   readonly #risk: CopyRisk;
   readonly #options: FollowerFetcherOptions;
+  readonly #link: LeaderLink;
   readonly #followers = new Map<string, PartitionFollower>();
   /** Keys of the partitions that the next request must name or leave out. */
   readonly #changed = new Set<string>();
@@ -114,6 +126,14 @@ export class FollowerFetcher implements FollowerSource {
     this.#mode = mode;
     this.#risk = risk;
     this.#options = options;
+    this.#link = new LeaderLink(leader, options.ports);
+  }
+
+  /** A copy says nothing about the link: a healthy leader may need seconds to read old records. */
+  get link(): LinkReport | undefined {
+    const { silentMs } = this.#link;
+    if (silentMs === undefined || this.#mode === 'copy' || this.#followers.size === 0) return undefined;
+    return { broker: this.#leader, silentMs };
   }
 
   get size(): number {
@@ -153,6 +173,7 @@ export class FollowerFetcher implements FollowerSource {
   close(): void {
     this.#followers.clear();
     this.#unflushed.clear();
+    this.#link.onIdle();
     this.#connection?.close();
     this.#wake();
   }
@@ -189,12 +210,15 @@ export class FollowerFetcher implements FollowerSource {
     while (this.#followers.size > 0) {
       this.#isInterrupted = false;
       try {
+        this.#link.onAttempt(0);
         this.#connection = await this.#connect();
+        this.#link.onConnected(failures > 0);
         await this.#fetchFrom(this.#connection, () => {
           failures = 0;
         });
       } catch (error) {
         if (!isPeerFailure(error)) throw error;
+        if (!this.#isInterrupted) this.#link.onFailure(error.message);
       }
       this.#connection?.close();
       this.#connection = undefined;
@@ -212,10 +236,12 @@ export class FollowerFetcher implements FollowerSource {
     return PeerConnection.open({ ...ports, pool }, target, `broker-${brokerId}-fetcher-0`);
   }
 
-  /** Returns when no partition is left. Rejects with PeerError. */
+  /** Returns when no partition is left, or none is served. Rejects with PeerError. */
   async #fetchFrom(connection: PeerConnection, onSuccess: () => void): Promise<void> {
     let session = new FollowerSession(this.#mode);
+    let givesUpAt = this.#now + unservedMsMax;
     while (this.#followers.size > 0) {
+      if (this.#unflushed.size > 0) this.#link.onIdle();
       while (this.#unflushed.size > 0) await this.#pause(Infinity);
       // Records stay in memory while the disk takes no writes.
       const busy = this.#mode === 'copy' ? this.#options.ports.disk.untilWritable() : undefined;
@@ -226,14 +252,18 @@ export class FollowerFetcher implements FollowerSource {
       const fields = session.next(this.#changes(session.isNew), replicaFetchMaxBytes);
       if (session.isEmpty) {
         session = new FollowerSession(this.#mode);
+        this.#link.onIdle();
         await this.#pause(this.#waitMs());
         continue;
       }
       const beganAt = this.#now;
-      const { code, bytes, canGiveWay } = await this.#ask(connection, session, fields);
+      const { code, bytes, isServed, canGiveWay } = await this.#ask(connection, session, fields);
       if (!sessionErrors.has(code))
         throw new PeerError('bad-answer', `broker ${this.#leader} refuses fetches: ${code}`);
+      this.#link.onAnswer();
       onSuccess();
+      if (isServed) givesUpAt = Infinity;
+      else if (beganAt > givesUpAt) return;
       if (this.#mode !== 'copy' || bytes === 0) continue;
       const pauseMs = await this.#options.catchUp.pauseAfter(this.#risk, { bytes, beganAt, canGiveWay });
       if (pauseMs > 0) await this.#pause(pauseMs);
@@ -295,6 +325,7 @@ export class FollowerFetcher implements FollowerSource {
   ): Promise<ProcessedResponse> {
     const { brokerId, brokerEpoch, config } = this.#options;
     const maxWaitMs = this.#waitMs();
+    this.#link.onAttempt(maxWaitMs);
     const { replicaFetchMinBytes, replicaFetchResponseMaxBytes } = config();
     // A literal, because `fetchRequest` would copy these fields over its defaults for each fetch.
     const request: FetchRequest = {
@@ -340,7 +371,7 @@ export class FollowerFetcher implements FollowerSource {
 
   #process(session: FollowerSession, response: FetchResponse, chunk: Chunk | undefined): ProcessedResponse {
     const { throttle, brokerId, catchUp } = this.#options;
-    const processed = { code: response.errorCode, bytes: 0, canGiveWay: true };
+    const processed = { code: response.errorCode, bytes: 0, isServed: false, canGiveWay: true };
     if (response.errorCode !== errorCode.NONE) return processed;
     for (const { topicId, partitions } of response.responses) {
       for (const partition of partitions) {
@@ -353,6 +384,7 @@ export class FollowerFetcher implements FollowerSource {
         if (this.#mode === 'copy') catchUp.onCopied(this.#risk, follower.stored.log, bytes);
         // The response that begins a copy has old records too.
         else if (follower.fetchMode !== 'copy') catchUp.producers.onRelayed(bytes);
+        processed.isServed ||= partition.errorCode === errorCode.NONE;
         processed.bytes += bytes;
         processed.canGiveWay &&= bytes === 0 || follower.catchesUpFast;
       }

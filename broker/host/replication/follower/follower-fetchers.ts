@@ -2,6 +2,7 @@
 // far behind, and when it has caught up. Copies also have a fetcher for each risk, so that none pauses with a less urgent one.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
+import type { LinkReport } from '../../../core/health/health-report.ts';
 import { type CopyRisk, copyRiskOf, type FollowedTopic } from './copy-risk.ts';
 import { FollowerFetcher, type FollowerFetcherOptions } from './follower-fetcher.ts';
 import type { FetchMode, PartitionFollower } from './partition-follower.ts';
@@ -50,6 +51,15 @@ export class FollowerFetchers {
   stop(follower: PartitionFollower): void {
     this.#fetcherOf.get(follower)?.remove(follower);
     this.#fetcherOf.delete(follower);
+  }
+
+  /** A leader that answers one of its fetchers is not silent. */
+  links(): LinkReport[] {
+    const links = new Map<BrokerId, LinkReport>();
+    for (const { link } of this.#fetchers.values())
+      if (link !== undefined && link.silentMs < (links.get(link.broker)?.silentMs ?? Infinity))
+        links.set(link.broker, link);
+    return [...links.values()];
   }
 
   /** Closes all connections. Call it when the tasks stop: `start` has no effect from then on. */

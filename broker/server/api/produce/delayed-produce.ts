@@ -60,7 +60,8 @@ const isWaiting = ({ logStartOffset, errorCode: code }: ProduceResponsePartition
   logStartOffset < 0 && code === errorCode.NONE;
 
 /** Time after which a pending request checks whether this broker has lost the cluster. */
-const membershipCheckMs = 1_000;
+const firstCheckMs = 1_000;
+const nextCheckMs = 250;
 
 export interface DelayedProduceDependencies {
   readonly clock: Clock;
@@ -167,12 +168,12 @@ export class DelayedProduce implements AckWaiter, Waiter {
     this.#deadline = monotonicAdd(now, Math.max(0, timeoutMs));
     return new Promise((resolve) => {
       this.#resolve = resolve;
-      this.#wait(now);
+      this.#wait(now, firstCheckMs);
     });
   }
 
-  #wait(now: MonotonicMs): void {
-    const check = monotonicAdd(now, membershipCheckMs);
+  #wait(now: MonotonicMs, checkMs: number): void {
+    const check = monotonicAdd(now, checkMs);
     this.#deadlineSlot = this.#deadlines.add(this, check < this.#deadline ? check : this.#deadline);
   }
 
@@ -180,7 +181,7 @@ export class DelayedProduce implements AckWaiter, Waiter {
     if (this.#waiting === 0) return;
     const now = this.#clock.monotonic();
     const { mayBeReplaced } = this.#membership;
-    if (now < this.#deadline && !mayBeReplaced) return this.#wait(now);
+    if (now < this.#deadline && !mayBeReplaced) return this.#wait(now, nextCheckMs);
     // After REQUEST_TIMED_OUT, some clients would write to this broker again and again, and never look for the new leader.
     const code = mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : errorCode.REQUEST_TIMED_OUT;
     if (mayBeReplaced) this.#stranded.onRefused(this.#context);
