@@ -60,6 +60,7 @@ import { noObserver } from '../server/request-observer.ts';
 import { voterForwardingRoutes } from '../server/cluster/voter-forwarding.ts';
 import { voterRoutes } from '../server/cluster/voter-routes.ts';
 import { type PeerNetworks, peerNetworks } from './peer-networks.ts';
+import { SickDisk } from './sick-disk.ts';
 import { deleteTopicsApi } from '../../common/protocol/generated/delete-topics.ts';
 import { unlessRefused } from '../server/api/topics/delete-topics.ts';
 import { keepingError } from '../core/controller/topics/topic-undeletion.ts';
@@ -117,6 +118,7 @@ export class ClusterNode {
   readonly quotas: ClientQuotas;
   readonly lineage: LineageGate;
   readonly health: NodeHealth;
+  readonly sickDisk: SickDisk;
   readonly #options: ClusterNodeOptions;
   /** A root of its own, because the node begins before the broker and ends after it. */
   readonly #tasks: Tasks;
@@ -138,6 +140,7 @@ export class ClusterNode {
     const { ports, loaded } = options;
     this.#options = options;
     this.#tasks = parts.tasks;
+    this.sickDisk = new SickDisk(ports, parts.tasks);
     this.#networks = networks;
     this.lineage = lineage;
     this.health = new NodeHealth(options.owner.brokerId);
@@ -363,7 +366,7 @@ export class ClusterNode {
     const { loaded, cluster, owner, onFatal } = this.#options;
     const { config } = loaded;
     return QuorumMetadata.open({
-      ports: this.#networks.toControllers,
+      ports: { ...this.#networks.toControllers, disk: this.sickDisk.disk },
       tasks: this.#tasks,
       logDirectory: loaded.dataDirectories[0]!,
       withoutReserve,

@@ -155,6 +155,9 @@ export class BackgroundWork {
     let waitMs = intervalMs();
     const nextWaitMs = (): number => (waitMs = intervalMs());
     const loop = this.#tasks.child(name).repeat(waitMs, async () => {
+      const stall = this.#options.ports.disk.untilResponsive?.();
+      if (stall !== undefined) await stall;
+      if (this.#tasks.isStopped) return Infinity;
       try {
         await run(waitMs);
       } catch (error) {

@@ -34,6 +34,7 @@ export class KeptUpkeep {
       store.kept.isEmpty || store.state === 'offline' ? Infinity : ms;
     let isChecking = false;
     const loop = tasks.repeat(ifNeeded(0), async () => {
+      if (store.context.disk.untilResponsive?.() !== undefined) return checkMs;
       isChecking = true;
       await this.check();
       isChecking = false;

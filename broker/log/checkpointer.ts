@@ -117,6 +117,8 @@ export class Checkpointer {
     const tailBytesMax = store.isClosed ? 0 : this.tailBytesMax * share;
     let syncsMax = syncsInFlight;
     const sync = async (stored: StoredPartition): Promise<void> => {
+      const stall = store.context.disk.untilResponsive?.();
+      if (stall !== undefined) await stall;
       const isIdle = stored.synced?.point.offset === stored.log.writtenOffset;
       try {
         if (!stored.log.closed) await syncLog(store, stored, tailBytesMax);

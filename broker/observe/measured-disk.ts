@@ -32,6 +32,8 @@ class DiskMeasures {
   readonly #registry: MetricRegistry;
   readonly #clock: Clock;
   readonly #fsyncSeconds = new Map<FileKind, MetricHistogram>();
+  /** The starts of the pending syncs, the oldest first. */
+  readonly #starts: number[] = [];
   readonly groups: MetricCell;
   readonly groupBytes: MetricHistogram;
   readonly walBytes: MetricCell;
@@ -42,6 +44,10 @@ class DiskMeasures {
     this.#clock = clock;
     registry.declare(storageMetrics.diskErrors);
     registry.declare(storageMetrics.fsyncSeconds);
+    registry.observe(storageMetrics.oldestSync, () => {
+      const now = clock.monotonic();
+      return [[[], (now - (this.#starts[0] ?? now)) / 1000]];
+    });
     this.groups = registry.cell(storageMetrics.walGroups);
     this.groupBytes = registry.histogram(storageMetrics.walGroupBytes);
     this.walBytes = registry.cell(storageMetrics.walBytes);
@@ -81,14 +87,18 @@ class DiskMeasures {
   }
 
   /** Each write group passes here. So it adds only one promise, and `onDone` saves the caller another one. */
-  time(seconds: MetricHistogram, call: () => Promise<void>, onDone?: () => void): Promise<void> {
+  time(seconds: MetricHistogram | undefined, call: () => Promise<void>, onDone?: () => void): Promise<void> {
     const start = this.#clock.monotonic();
-    return call().then(
+    const syncing = call();
+    this.#starts.push(start);
+    return syncing.then(
       () => {
-        seconds.observe((this.#clock.monotonic() - start) / 1000);
+        this.#starts.splice(this.#starts.indexOf(start), 1);
+        seconds?.observe((this.#clock.monotonic() - start) / 1000);
         onDone?.();
       },
       (error: unknown) => {
+        this.#starts.splice(this.#starts.indexOf(start), 1);
         this.failed(error);
         throw error;
       },
@@ -237,7 +247,7 @@ export class MeasuredDisk implements Disk {
   }
 
   syncDirectory(path: string): Promise<void> {
-    return this.#measures.wait(this.#disk.syncDirectory(path));
+    return this.#measures.time(undefined, () => this.#disk.syncDirectory(path));
   }
 
   untilWritable(): Promise<void> | undefined {

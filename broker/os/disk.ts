@@ -134,7 +134,11 @@ export const nodeDiskWith = (logger: Logger): Disk => ({
  * another size is replaced: the new one gets its name once it is durable.
  */
 async function preallocate(path: string, size: number): Promise<DiskFile> {
-  if (!fs.existsSync(path) || withDiskErrors(path, () => fs.statSync(path)).size !== size) {
+  // A probe creates its file on a disk that may be stalled, so even the names change in the thread pool.
+  const found = await callInThreadPool<fs.Stats | undefined>(path, (done) =>
+    fs.stat(path, (error, stats) => done(error?.code === 'ENOENT' ? null : error, stats)),
+  );
+  if (found?.size !== size) {
     const temporary = `${path}.tmp`;
     try {
       await fill(temporary, size);
@@ -142,14 +146,14 @@ async function preallocate(path: string, size: number): Promise<DiskFile> {
       fs.rmSync(temporary, { force: true });
       throw diskErrorOf(temporary, error);
     }
-    nodeDisk.rename(temporary, path);
+    await callInThreadPool(temporary, (done) => fs.rename(temporary, path, done));
   }
   await nodeDisk.syncDirectory(dirname(path));
   return new NodeDiskFile(path, 'create-durable');
 }
 
 async function fill(path: string, size: number): Promise<void> {
-  const descriptor = withDiskErrors(path, () => fs.openSync(path, 'w'));
+  const descriptor = await callInThreadPool<number>(path, (done) => fs.open(path, 'w', done));
   const zeros = new Uint8Array(Math.min(size, fillBytes));
   try {
     let syncedBytes = 0;

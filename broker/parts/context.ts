@@ -170,8 +170,9 @@ export async function openContext(
     joining &&
     (await import('../cluster/cluster-node.ts').then((module) => module.ClusterNode.join(joining)));
   owner.formingBrokers = node?.formingBrokers;
+  const watchedPorts = node === undefined ? ports : { ...ports, disk: node.sickDisk.disk };
   const { storage, cluster } = await openStorage({
-    ports,
+    ports: watchedPorts,
     directory,
     nodeId: loaded.config.nodeId,
     clusterId: options.clusterId,
@@ -199,5 +200,5 @@ export async function openContext(
   delete reasons.recovery;
   owner.diskIgnoresCase = storage.ignoresCase;
   if (node === undefined) authorizer?.load(cluster.metadata);
-  return contextOf({ ports, loaded, traffic, storage, cluster, configs, node, authorizer });
+  return contextOf({ ports: watchedPorts, loaded, traffic, storage, cluster, configs, node, authorizer });
 }

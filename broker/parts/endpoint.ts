@@ -28,13 +28,14 @@ export interface EndpointPart extends Part {
 
 function servedRoutes(
   { storage, image, internalTopics, node, config }: BrokerContext,
+  clientImage: PartitionsPart['clientImage'],
   parts: readonly Part[],
 ): AnyRoute[] {
   const coordinators = parts.flatMap(({ coordinator }) => coordinator ?? []);
   const topicOfType = new Map(coordinators.map(({ keyType, topic }) => [keyType, topic]));
   const current = [
     ...parts.flatMap((part) => part.routes ?? []),
-    findCoordinatorRoute({ topics: internalTopics, topicOfType, image }),
+    findCoordinatorRoute({ topics: internalTopics, topicOfType, image: clientImage }),
     saslHandshakeRoute(),
     saslAuthenticateRoute(),
   ];
@@ -52,13 +53,13 @@ function gateOfSingleBroker({ ports, storage, image }: BrokerContext): LineageGa
 
 export function endpointPart(
   context: BrokerContext,
-  { replicas }: PartitionsPart,
+  { replicas, clientImage }: PartitionsPart,
   { tracking }: ClientsPart,
   parts: readonly Part[],
 ): EndpointPart {
   const { ports, loaded, storage, metadata, configs, config, image, quotas, authorizer, node } = context;
   const { timers } = ports;
-  const served = servedRoutes(context, parts);
+  const served = servedRoutes(context, clientImage, parts);
   const endpoint = new KafkaEndpoint({
     ports,
     config,
@@ -70,7 +71,7 @@ export function endpointPart(
     guard: authorizer?.guard,
     admission: new PendingBytesAdmission({
       timers,
-      pendingBytes: () => replicas.pendingBytes,
+      pendingBytes: () => (node?.sickDisk.refusesAllWrites === true ? 0 : replicas.pendingBytes),
       pendingBytesMax: storageLimits.walPendingBytesMax,
     }),
     observer: context.traffic,

@@ -1,5 +1,6 @@
 // The partitions of this broker, their replication, and the membership that lets the broker lead them. Most other parts use this one.
 
+import type { MetadataImage } from '../core/metadata/image.ts';
 import { replacedTopicsIn } from '../core/removal/replaced-topics.ts';
 import { transactionTopic } from '../host/coordinator/internal-topics.ts';
 import { PartitionVerifier } from '../host/coordinator/partition-verifier.ts';
@@ -28,6 +29,8 @@ export interface PartitionsPart<Tier extends RemoteTier = RemoteTier> extends Pa
   /** Undefined without a bucket. Replicas and logs need it from their start, and a later part runs it. */
   readonly tiered: Tier | undefined;
   readonly membership: BrokerMembership;
+  /** The metadata from which clients learn the leaders. During a stall, it is newer than that of the context. */
+  readonly clientImage: () => MetadataImage;
   readonly lookUps: TimestampLookups;
   readonly leaderOffsets: LeaderOffsets;
   readonly partitionVerifier: PartitionVerifier;
@@ -64,22 +67,23 @@ export function partitionsPart<Tier extends RemoteTier>(
       hostName: loaded.cluster?.hostName ?? 'localhost',
       config,
     },
-    { canWrite: () => store.state === 'online', damagedReplicas: () => replicas.damagedReplicas() },
+    {
+      canWrite: () => store.state === 'online' && node?.sickDisk.countsAsFailed !== true,
+      damagedReplicas: () => replicas.damagedReplicas(),
+    },
   );
   store.subscribeToState(() => membership.onDiskState());
   const partitionVerifier = partitionVerifierOf(context);
   const leaderOffsets = new LeaderOffsets({ ...ports, metadata, peers: cluster.peers?.('leader-offsets') });
+  const newerLeaders = connectSickDisk(context, replicas);
   const reads = (coldReadsMax: number): ReadPath =>
     new ReadPath({ pool, crc32c: ports.crc32c, coldReadsMax });
   return {
     replicas,
     tiered,
     membership,
-    lookUps: new TimestampLookups({
-      ...ports,
-      lookUpsMax: storageLimits.timeLookUpsMax,
-      tiering,
-    }),
+    clientImage: newerLeaders?.image ?? context.image,
+    lookUps: new TimestampLookups({ ...ports, lookUpsMax: storageLimits.timeLookUpsMax, tiering }),
     leaderOffsets,
     partitionVerifier,
     coordinatorReads: reads(storageLimits.coordinatorLoadsMax),
@@ -97,12 +101,29 @@ export function partitionsPart<Tier extends RemoteTier>(
       replicas.refreshConfigs(ofBrokers ? topicNames(replicas) : ofTopics);
     },
     stop() {
-      replicas.close();
-      replication?.close();
-      partitionVerifier.close();
-      leaderOffsets.close();
+      for (const one of [replicas, replication, partitionVerifier, leaderOffsets, newerLeaders]) one?.close();
     },
   };
+}
+
+function connectSickDisk(
+  { node, cluster, tasks, brokerId, image, config }: BrokerContext,
+  replicas: ReplicaManager,
+): { readonly image: () => MetadataImage; close(): void } | undefined {
+  const peers = cluster.peers?.('newer-leaders');
+  if (node?.quorum === undefined || peers === undefined) return undefined;
+  const leaders = node.sickDisk.connect({
+    tasks: tasks.child('sick disk'),
+    health: node.health,
+    quorum: node.quorum,
+    directory: replicas.store.context.directory,
+    isEnabled: () => config().caudalHealthEnable,
+    brokerId,
+    image,
+    peers,
+    replicas,
+  });
+  return { image: () => leaders.image(), close: () => peers.close() };
 }
 
 const partitionVerifierOf = ({

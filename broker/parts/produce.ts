@@ -68,7 +68,7 @@ export function producePath(context: BrokerContext, { replicas, membership }: Pa
 
 export function producePart(
   context: BrokerContext,
-  { partitionVerifier }: PartitionsPart,
+  { partitionVerifier, clientImage }: PartitionsPart,
   { handler, stranded }: ProducePath,
   parts: readonly Part[],
 ): Part {
@@ -79,7 +79,7 @@ export function producePart(
     routes: [
       produceRoute(handler, new GateChain(gates, partitionVerifier)),
       whenBrokersAreActive(
-        stranded.redirecting(metadataRoute({ ...adminDependencies(context), unreservedNames })),
+        stranded.redirecting(metadataRoute({ ...adminDependencies(context), clientImage, unreservedNames })),
         {
           metadata,
           deadlines,

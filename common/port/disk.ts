@@ -121,6 +121,11 @@ export interface Disk {
   syncDirectory(path: string): Promise<void>;
   /** Returns a promise if synchronous writes might wait for the device now. Write at once when it resolves. It never rejects. */
   untilWritable(): Promise<void> | undefined;
+  /**
+   * Returns a promise while the device is far behind. Any synchronous call might then block the event loop, so
+   * work that can wait awaits it first. It never rejects. Only the disk of a node in a cluster has it.
+   */
+  untilResponsive?(): Promise<void> | undefined;
   /** Returns memory that `writeDurable` can pass to the device without a copy. `size` is rounded up to whole pages. */
   allocateAligned(size: number): Uint8Array;
   /** Locks the folder for this process. Returns undefined when it is locked already. */

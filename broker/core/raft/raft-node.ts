@@ -64,6 +64,9 @@ export interface RaftOptions {
   readonly random: () => number;
 }
 
+/** A sick voter lets the others stand first. A stalled one cannot store a ballot, and stays out of elections. */
+export type VoterHealth = 'healthy' | 'sick' | 'stalled';
+
 type Role =
   | { readonly kind: 'unattached' }
   | { readonly kind: 'follower'; readonly leaderId: number; hasFetched: boolean }
@@ -85,6 +88,7 @@ const staggerMs = 40;
 const fetchRetryMs = 50;
 
 export class RaftNode {
+  health: () => VoterHealth = () => 'healthy';
   readonly #options: RaftOptions;
   #ballot: Ballot;
   #role: Role = { kind: 'unattached' };
@@ -99,6 +103,8 @@ export class RaftNode {
   #fetchAt: MonotonicMs = never;
   /** The leader of this epoch that resigned or died. Other nodes may still name it. */
   #goneLeader: GoneLeader | undefined;
+  /** The others have had their turn since this node last had a leader. */
+  #hasYielded = false;
 
   constructor(options: RaftOptions) {
     assert(
@@ -189,13 +195,22 @@ export class RaftNode {
   #onDeadline(now: MonotonicMs): void {
     if (this.#role.kind === 'leader') return this.#checkFollowers(this.#role.leadership, now);
     if (this.#role.kind === 'prospective' || this.#role.kind === 'candidate') return this.#lose(now);
-    if (this.#appliedFetch !== undefined) this.#deadline = monotonicAdd(now, staggerMs);
+    const health = this.health();
+    if (health === 'stalled' || (health === 'sick' && this.#mayStand && !this.#hasYielded)) this.#yield(now);
+    else if (this.#appliedFetch !== undefined) this.#deadline = monotonicAdd(now, staggerMs);
     else if (this.#mayStand) this.#stand(now);
     // An observer looks for another leader.
     else this.#detach(now);
   }
 
   // Elections
+
+  /** Waits for the length of one election. A follower keeps its leader, because its heartbeats need one. */
+  #yield(now: MonotonicMs): void {
+    this.#hasYielded = true;
+    if (this.#role.kind === 'follower') this.#role.hasFetched = false;
+    this.#deadline = monotonicAdd(now, Math.max(staggerMs, this.#options.timeouts.electionMs));
+  }
 
   #setBallot(next: Ballot): void {
     const { epoch, votedFor } = this.#ballot;
@@ -276,6 +291,7 @@ export class RaftNode {
     assert(this.#appliedFetch === undefined, 'no fetch changes the log of a leader');
     const leadership = new Leadership({ epoch, startOffset: log.endOffset, self, now });
     this.#role = { kind: 'leader', leadership };
+    this.#hasYielded = false;
     this.#fetchAt = never;
     this.#goneLeader = undefined;
     for (const to of this.voters.othersThan(self)) this.#introduceTo(to);
@@ -320,6 +336,8 @@ export class RaftNode {
     const { self, log } = this.#options;
     if (epoch !== this.epoch || !isSameReplica(voter, self) || !log.isCoveredBy(lastEpoch, endOffset))
       return false;
+    // Its vote would not follow. Two candidates could then both count on it, and split the other votes.
+    if (isPreVote && this.health() === 'stalled') return false;
     // A follower that hears its leader refuses: an election would only disturb.
     if (isPreVote)
       return this.#role.kind !== 'leader' && !(this.#role.kind === 'follower' && this.#role.hasFetched);
@@ -456,6 +474,12 @@ export class RaftNode {
     this.#deadline = this.#nextCheck(now);
   }
 
+  /** True if this node leads, and the other voters that fetch could elect a leader without it. */
+  isReplaceable(now: MonotonicMs): boolean {
+    const others = this.voters.othersThan(this.#options.self);
+    return others.filter(({ id }) => this.leadership?.hears(id, now)).length >= this.voters.majority;
+  }
+
   /** Gives up leadership. The voter with the longest log should follow. */
   resign(now: MonotonicMs): void {
     if (this.#role.kind !== 'leader') return;
@@ -504,6 +528,7 @@ export class RaftNode {
       return false;
     }
     this.#role.hasFetched = true;
+    this.#hasYielded = false;
     this.#deadline = monotonicAdd(now, this.#options.timeouts.fetchMs);
     this.#appliedFetch = request;
     return true;

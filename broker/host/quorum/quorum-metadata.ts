@@ -74,6 +74,8 @@ export interface QuorumMetadataOptions {
 const applyBytesMax = 1 << 20;
 /** Time for the pending commands when the node stops. */
 const lastCommandsMs = 500;
+/** A node that has resigned counts as sick for this time. A broker has its demotion by then. */
+const resignedMs = 30_000;
 
 export class QuorumMetadata implements ControllerGate, ActiveController {
   readonly node: QuorumNode;
@@ -98,6 +100,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
   #applying: Promise<void> | undefined;
   #controller: { readonly host: ControllerHost; readonly leadership: Leadership } | undefined;
   #isClosed = false;
+  #resignedAt = -Infinity;
   /**
    * The offset at which `caudal.mirror.version` or `caudal.wal.version` has returned to 0. Nodes of Apache Kafka may join from then on, but
    * they fail at the record of the former level, and at the repeated TopicRecords of mirrored topics. So a snapshot replaces the log up to here.
@@ -170,7 +173,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
   /** The image has all records below this offset. Unlike the offset in the image, it also counts control records. */
   get appliedOffset(): Offset {
     // On the active controller, voter records do not advance `#next`. An idle controller has published all other records.
-    return this.#controller?.host.isIdle === true ? this.log.endOffset : this.#next;
+    return this.isIdleController ? this.log.endOffset : this.#next;
   }
 
   get confirmedAt(): number | undefined {
@@ -192,6 +195,24 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
 
   /** The quorum notices by itself that its leader is dead. */
   reportFailure(): void {}
+
+  get isIdleController(): boolean {
+    return this.#controller?.host.isIdle === true;
+  }
+
+  get hasJustResigned(): boolean {
+    return this.#options.ports.clock.monotonic() - this.#resignedAt < resignedMs;
+  }
+
+  /** Hands the leadership of a sick node over, without a write. Returns false if the others could not elect a leader. */
+  resign(): boolean {
+    const { clock, logger } = this.#options.ports;
+    if (this.#isClosed || !this.node.raft.isReplaceable(clock.monotonic())) return false;
+    logger.warn('the active controller resigns, because this node is sick');
+    this.#resignedAt = clock.monotonic();
+    this.node.resign();
+    return true;
+  }
 
   /** Executes a command if this node is the active controller. */
   async propose<Name extends ControllerCommandName>(
@@ -298,6 +319,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     const replacesLog = this.log.position.startOffset <= this.#levelLoweredAt;
     const isDue = replacesLog || this.log.bytesSinceSnapshot >= snapshotBytes;
     if (!isDue || image.transaction !== undefined) return;
+    if (this.#tools.disk.untilResponsive?.() !== undefined) return;
     this.node.snapshot(image, this.#next, replacesLog).catch((error: unknown) => this.#fail(error));
   }
 

@@ -46,6 +46,8 @@ export class BallotFile {
    */
   async writeWithRoom(ballot: Ballot, { timers, releaseReserve, isStopped }: FullDisk): Promise<boolean> {
     for (;;) {
+      const stall = this.#disk.untilResponsive?.();
+      if (stall !== undefined) await stall;
       try {
         await this.write(ballot);
         return true;

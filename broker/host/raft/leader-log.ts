@@ -54,6 +54,9 @@ export class LeaderLog implements CommitLog {
       if (isTaken) throw new MetadataLogError('offset-taken', `offset ${at} was taken`, error);
       throw error;
     }
+    // A former leader applies the committed records from its log. They must not be published twice.
+    if (node.raft.leadership !== leadership)
+      throw new MetadataLogError('leadership-lost', 'another node leads now');
     assert((node.raft.highWatermark ?? 0) >= at + records.length, 'only committed metadata is published');
     onCommitted(offset(at + records.length));
   }

@@ -13,6 +13,15 @@ interface PendingCommit {
 
 export class PendingCommits {
   #commits: PendingCommit[] = [];
+  readonly #appends = new Map<() => void, Leadership>();
+
+  /** Resolves when `append` or the leadership has ended. The callers of a former leader must not wait for its disk. */
+  whileLeading(leadership: Leadership, append: Promise<unknown>): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    this.#appends.set(resolve, leadership);
+    append.finally(() => this.#appends.delete(resolve)).then(() => resolve(), reject);
+    return promise;
+  }
 
   /** Call it when the batch is in the log. Rejects with MetadataLogError `leadership-lost`. */
   add(leadership: Leadership, endOffset: Offset): Promise<void> {
@@ -25,6 +34,7 @@ export class PendingCommits {
 
   /** Call it after each event. A leader that commits its own removal resigns in the same event. */
   settle(highWatermark: Offset | undefined, leadership: Leadership | undefined): void {
+    for (const [end, own] of this.#appends) if (own !== leadership) end();
     if (this.#commits.length === 0) return;
     this.#commits = this.#commits.filter((commit) => {
       if ((highWatermark ?? 0) >= commit.endOffset) commit.resolve();

@@ -17,7 +17,7 @@ import type {
   RaftVoteRequest,
   RaftVoteResponse,
 } from '../../core/raft/messages.ts';
-import { type Ballot, RaftNode, type RaftTimeouts } from '../../core/raft/raft-node.ts';
+import { RaftNode, type RaftTimeouts } from '../../core/raft/raft-node.ts';
 import type { VoterHistory } from '../../core/raft/voter-history.ts';
 import type { Voter, VoterSet } from '../../core/raft/voter-set.ts';
 import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
@@ -27,6 +27,7 @@ import type { TimerHandle } from '../../../common/port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { batchBytes } from '../../../common/protocol/record-batch.ts';
 import type { BallotFile } from './ballot-file.ts';
+import { BallotSaver } from './ballot-saver.ts';
 import { encodeEpochStart, encodeVoters, votersIn, votersOfSnapshot } from './control-records.ts';
 import { HeldFetches } from './held-fetches.ts';
 import { KnownCommits } from './known-commits.ts';
@@ -73,10 +74,7 @@ export class QuorumNode {
   readonly peers: QuorumPeers;
   readonly knownCommits: KnownCommits;
   readonly #options: QuorumNodeOptions;
-  /** The ballot that is on the disk, or will be when `#saving` resolves. */
-  #ballot: Ballot;
-  /** Resolves with false if the ballot could not be stored. Undefined while no ballot has to be stored. */
-  #saving: Promise<boolean> | undefined;
+  readonly #saver: BallotSaver;
   #logWork: Promise<unknown> = Promise.resolve();
   #leadership: Leadership | undefined;
   readonly #held: HeldFetches;
@@ -97,12 +95,17 @@ export class QuorumNode {
     this.self = self;
     this.log = log;
     this.peers = peers;
-    this.#ballot = ballots.read();
+    const fullDisk = {
+      ...ports,
+      releaseReserve: () => log.releaseReserve(),
+      isStopped: () => this.#isStopped,
+    };
+    this.#saver = new BallotSaver(ballots, fullDisk, (error) => this.#fail(error));
     // The log of an earlier release has no ballot. Its epochs must not be used again.
-    const isOutdated = this.#ballot.epoch < log.epoch;
+    const isOutdated = this.#saver.ballot.epoch < log.epoch;
     this.raft = new RaftNode({
       self,
-      ballot: isOutdated ? { epoch: log.epoch, votedFor: undefined } : this.#ballot,
+      ballot: isOutdated ? { epoch: log.epoch, votedFor: undefined } : this.#saver.ballot,
       log: log.position,
       voters,
       timeouts,
@@ -135,39 +138,17 @@ export class QuorumNode {
   #on<Result>(event: (now: MonotonicMs) => Result): Result {
     const result = event(this.#options.ports.clock.monotonic());
     if (this.#isStopped) return result;
-    this.#saveBallot();
+    this.#saver.save(this.raft.ballot);
     const requests = this.raft.takeRequests();
-    if (this.#saving === undefined) this.#sendAll(requests);
-    else if (requests.length > 0) void this.#saving.then((isSaved) => isSaved && this.#sendAll(requests));
+    if (this.#saver.saving === undefined) this.#sendAll(requests);
+    else if (requests.length > 0)
+      void this.#saver.saving.then((isSaved) => isSaved && this.#sendAll(requests));
     this.#beginTerm();
     this.#releaseFetches();
     this.#commits.settle(this.raft.highWatermark, this.raft.leadership);
     this.#schedule();
     this.#options.onProgress();
     return result;
-  }
-
-  #saveBallot(): void {
-    const { ballot } = this.raft;
-    if (ballot === this.#ballot) return;
-    this.#ballot = ballot;
-    const { ballots, log, ports } = this.#options;
-    const releaseReserve = (): boolean => log.releaseReserve();
-    const fullDisk = { ...ports, releaseReserve, isStopped: () => this.#isStopped };
-    const earlier = this.#saving;
-    const save = async (): Promise<boolean> => {
-      if ((await earlier) === false) return false;
-      try {
-        if (!(await ballots.writeWithRoom(ballot, fullDisk))) return false;
-      } catch (error) {
-        this.#fail(error);
-        return false;
-      }
-      if (this.#saving === saving) this.#saving = undefined;
-      return true;
-    };
-    const saving = save();
-    this.#saving = saving;
   }
 
   #fail(error: unknown): void {
@@ -247,7 +228,11 @@ export class QuorumNode {
 
   /** Runs one change of the log after the other. Resolves with undefined if the disk has no room for it. */
   #changeLog<Result>(change: () => Promise<Result>): Promise<Result | undefined> {
-    const run = async (): Promise<Result | undefined> => (this.#isStopped ? undefined : change());
+    const run = async (): Promise<Result | undefined> => {
+      const stall = this.log.tools.disk.untilResponsive?.();
+      if (stall !== undefined) await stall;
+      return this.#isStopped ? undefined : change();
+    };
     const done = this.#logWork.then(run).catch((error: unknown) => {
       if (error instanceof MetadataLogError && error.problem === 'append-failed') return undefined;
       this.#fail(error);
@@ -343,9 +328,9 @@ export class QuorumNode {
     const { log, ports } = this.#options;
     const isWritten = await this.#changeLog(async () => {
       // A sole voter leads before its ballot is durable. After a power cut, it would use this epoch again.
-      await this.#saving;
+      await this.#saver.saving;
       if (this.raft.leadership !== leadership) return false;
-      assert(this.#ballot.epoch === leadership.epoch, 'a leader stores its ballot before its records');
+      assert(this.#saver.ballot.epoch === leadership.epoch, 'a leader stores its ballot before its records');
       const baseOffset = log.endOffset;
       const bytes = encode({ baseOffset, epoch: leadership.epoch, timestamp: ports.clock.wall() });
       if (bytes === undefined) return false;
@@ -369,10 +354,11 @@ export class QuorumNode {
     if (leadership === undefined || this.#isStopped)
       throw new MetadataLogError('not-leader', 'this node does not lead');
     let written: { readonly baseOffset: Offset; readonly committed: Promise<void> } | undefined;
-    await this.#append(leadership, encode, (baseOffset) => {
+    const appending = this.#append(leadership, encode, (baseOffset) => {
       const committed = this.#commits.add(leadership, this.#options.log.endOffset);
       written = { baseOffset, committed };
     });
+    await this.#commits.whileLeading(leadership, appending);
     if (written === undefined) {
       const isLeader = this.raft.leadership === leadership;
       throw new MetadataLogError(isLeader ? 'append-failed' : 'not-leader', 'metadata was not written');
@@ -408,7 +394,11 @@ export class QuorumNode {
   async #answer<Result>(event: (now: MonotonicMs) => Result): Promise<Result> {
     this.#checkRunning();
     const result = this.#on(event);
-    if ((await this.#saving) === false) throw new MetadataLogError('failed', 'the ballot was not stored');
+    const { saving } = this.#saver;
+    // The other nodes repeat their requests, which would pile up during a stall.
+    const isBlocked = saving !== undefined && this.raft.health() === 'stalled';
+    if (isBlocked || (await saving) === false)
+      throw new MetadataLogError('failed', 'the ballot was not stored');
     return result;
   }
 
@@ -494,6 +484,6 @@ export class QuorumNode {
   async idle(): Promise<void> {
     await this.#snapshots.idle();
     await this.#logWork;
-    await this.#saving;
+    await this.#saver.saving;
   }
 }

@@ -102,6 +102,7 @@ export class ReplicaRoles {
   /** Gives the replica its role. A leader keeps `topic`, to read later changes of it. */
   apply(replica: Replica, topic: ConfiguredTopic): void {
     const image = topic.image.partitions[replica.partition]!;
+    if (replica.successorOf(image) !== undefined) return this.end(replica);
     const { brokerId, store, peers } = this.#options;
     const { follower } = replica;
     const rules = this.#options.rules();

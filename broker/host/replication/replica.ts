@@ -31,11 +31,14 @@ export function firstHighWatermark(stored: StoredPartition, image: PartitionImag
   return Math.max(log.localStartOffset, Math.min(highWatermark, log.writtenOffset)) as Offset;
 }
 
+export type EpochLeader = Pick<PartitionImage, 'leader' | 'leaderEpoch'>;
+
 export class Replica implements PartitionListener, LedReplica, FollowingReplica {
   readonly stored: StoredPartition;
   readonly fetches: PendingFetches = new PendingFetches();
   #leader: PartitionLeader | undefined;
   #follower: PartitionFollower | undefined;
+  #successor: EpochLeader | undefined;
   /** The disk accepts no more writes. Reads continue. */
   offline = false;
   isRewriting = false;
@@ -44,7 +47,7 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
   leaderlessEpoch = -1;
   followedStartReason: () => RemovalReason = () => 'leader-start';
   firstOffset: () => number = () => 0;
-  /** Called after `rewrite`: the replica can lead again. */
+  /** Applies the role again, after `rewrite` or `supersede`. */
   readonly onRewritten: () => void;
 
   constructor(
@@ -128,6 +131,17 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
     if (this.#follower === undefined) return;
     this.#follower.isOutOfSync = !isInSync;
     if (!isInSync) this.fetches.wake();
+  }
+
+  /** Another broker knows a committed epoch that the own metadata lacks. The replica has no role before that epoch. */
+  supersede(successor: EpochLeader): void {
+    this.#successor = successor;
+    this.onRewritten();
+  }
+
+  /** Undefined unless the epoch of `image` is known to be over. */
+  successorOf(image: EpochLeader): EpochLeader | undefined {
+    return (this.#successor?.leaderEpoch ?? -1) > image.leaderEpoch ? this.#successor : undefined;
   }
 
   /** Ends the current role: another leader epoch has begun, or the partition leaves this broker. */

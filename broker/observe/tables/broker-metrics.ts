@@ -260,6 +260,7 @@ export const storageMetrics: Readonly<
     | 'walUsed'
     | 'walSize'
     | 'walPending'
+    | 'oldestSync'
     | 'walBypassed'
     | 'checkpoints'
     | 'diskState'
@@ -293,6 +294,10 @@ export const storageMetrics: Readonly<
   walPending: gauge(
     'caudal_wal_pending_bytes',
     'Bytes that wait for the write-ahead log, or for the sync that replaces it.',
+  ),
+  oldestSync: gauge(
+    'caudal_disk_pending_seconds',
+    'Age of the oldest sync that has not ended; 0 without one.',
   ),
   walBypassed: counter(
     'caudal_wal_bypassed_bytes_total',

@@ -37,7 +37,8 @@ export class CurrentLeaders {
   forError(code: number, topic: HostedTopic | undefined, partition: number): CurrentLeader {
     if (code !== errorCode.NOT_LEADER_OR_FOLLOWER && code !== errorCode.FENCED_LEADER_EPOCH)
       return unknownLeader;
-    const image = topic?.image.partitions[partition];
+    const own = topic?.image.partitions[partition];
+    const image = own && (topic?.replicas[partition]?.successorOf(own) ?? own);
     const broker = image === undefined ? undefined : this.#brokers.get(image.leader);
     const endpoint = broker?.endpoints.find(({ name }) => name === this.#listener);
     if (image === undefined || broker === undefined || endpoint === undefined) return unknownLeader;

@@ -40,6 +40,7 @@ const host = [
   'metadata',
   'deadline-clock.ts',
   'node-health.ts',
+  'disk-watch',
   'broker-peers.ts',
   'broker-calls.ts',
   'metadata-log',

@@ -19,6 +19,7 @@ export interface SimRangeOptions {
 
 /** The file must be open. */
 export function inodeOf(file: DiskFile): SimInode {
+  if (file.wrapped !== undefined) return inodeOf(file.wrapped);
   assert.ok(file instanceof SimDiskFile);
   return file.openInode;
 }

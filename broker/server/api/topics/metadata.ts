@@ -52,6 +52,8 @@ import { inSlices } from '../../request-slicer.ts';
 import { mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
 
 interface Dependencies extends Omit<AdminDependencies, 'staticConfigs'> {
+  /** Replaces the image of `metadata` in the response. */
+  readonly clientImage?: () => MetadataImage;
   /** Returns those of the names that no mirror selects. */
   readonly unreservedNames?: ((names: readonly string[]) => Promise<readonly string[]>) | undefined;
 }
@@ -157,12 +159,12 @@ const answer = (
 
 /** All steps read the same image. */
 function* describe(
-  { metadata, clusterId, brokerId }: Dependencies,
+  { metadata, clientImage, clusterId, brokerId }: Dependencies,
   request: MetadataRequest,
   context: RequestContext,
   creationErrors: ReadonlyMap<string, number>,
 ): Steps<MetadataResponse> {
-  const image = metadata.image();
+  const image = clientImage?.() ?? metadata.image();
   const brokers = brokersOn(image, context.connection.listenerName).filter(({ broker }) => !broker.fenced);
   const { access } = context;
   const described = (topic: TopicImage): Steps<MetadataResponseTopic> =>
