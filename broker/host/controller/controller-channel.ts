@@ -7,7 +7,7 @@ import { isPeerFailure, PeerError, type PeerPorts } from '../../../common/peer/p
 import { PeerPool } from '../../../common/peer/peer-pool.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { ConnectError } from '../../../common/port/network.ts';
-import type { Tasks } from '../../../common/flow/tasks.ts';
+import { type Tasks, timedOut } from '../../../common/flow/tasks.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import type { ActiveController } from './active-controller.ts';
 import { ProposalError } from './controller-gate.ts';
@@ -33,6 +33,7 @@ export interface ControllerCall<Request, Response> {
 
 /** An election takes longer, but its end must be noticed soon. */
 const pauseMs = 50;
+const leaderCheckMs = 200;
 
 export class ControllerChannel {
   readonly #options: ControllerChannelOptions;
@@ -67,14 +68,15 @@ export class ControllerChannel {
 
   async #send<Request, Response>(
     api: Api<Request, Response>,
-    { request, codeOf }: ControllerCall<Request, Response>,
+    { request, codeOf, isRepeatable }: ControllerCall<Request, Response>,
   ): Promise<Response> {
     const { active, timeoutMs } = this.#options;
     const endpoint = active.endpoint();
     if (endpoint === undefined) throw new ProposalError('not-controller', 'no active controller is known');
     let response: Response;
     try {
-      response = await this.#peers.call(endpoint, api, { request, timeoutMs });
+      const answer = this.#peers.call(endpoint, api, { request, timeoutMs });
+      response = await (isRepeatable ? this.#unlessReplaced(answer) : answer);
     } catch (error) {
       if (!isPeerFailure(error)) throw error;
       active.reportFailure(endpoint);
@@ -83,6 +85,19 @@ export class ControllerChannel {
     const refusal = refusalOf(codeOf(response));
     if (refusal !== undefined) throw refusal;
     return response;
+  }
+
+  /** A controller that is frozen or cut off never answers. Rejects with PeerError when it has a successor. */
+  async #unlessReplaced<Response>(answer: Promise<Response>): Promise<Response> {
+    const { active } = this.#options;
+    const asked = active.leaderId;
+    while (!this.#tasks.isStopped) {
+      const result = await this.#tasks.withTimeout(answer, leaderCheckMs);
+      if (result !== timedOut) return result;
+      if ((active.leaderId ?? asked) !== asked)
+        throw new PeerError('request-timed-out', `controller ${asked} was replaced before it answered`);
+    }
+    return answer;
   }
 
   /** Pending requests reject with PeerError. */

@@ -56,3 +56,33 @@ scenarioWith('caudal.health.enable=false')(
     assert.deepEqual(history, ['1,2,3']);
   },
 );
+
+scenario('a proposal that waits for a vanished controller goes to the next one', async (actors) => {
+  const { cluster } = actors;
+  await ledByTwo(actors);
+  await cluster.create('other', [2, 3]);
+  cluster.machine(1).pause();
+  cluster.replica(2, 'other').leader!.removeFollowers(() => true);
+  await cluster.until(() => [2, 3].some((id) => cluster.broker(id).quorum!.isHere));
+  await assertWithin(
+    cluster,
+    500,
+    cluster.until(() => cluster.partition('other').isr.length === 1),
+  );
+  cluster.machine(1).resume();
+});
+
+scenario(
+  'a follower connects again if a stale name has led it to another broker',
+  async ({ cluster, client }) => {
+    const { network } = cluster.machine(3).ports;
+    const connect = network.connect.bind(network);
+    const host = cluster.machine(1).address;
+    network.connect = (target, open) => connect({ ...target, host }, open);
+    await cluster.create(orders, [2, 3]);
+    await cluster.world.sleep(1_000);
+    network.connect = connect;
+    await assertWithin(cluster, 7_000, client.write(2, 'one'));
+    assert.deepEqual(await cluster.values(3), ['one']);
+  },
+);
