@@ -31,6 +31,8 @@ export class PeerPool {
   readonly #options: PeerPoolOptions;
   readonly #connections = new Map<string, Promise<PeerConnection>>();
   readonly #versions = new WeakMap<PeerConnection, Promise<ApiVersionsResponse>>();
+  /** Each function rejects the calls that wait for one new connection. */
+  readonly #opening = new Set<(error: PeerError) => void>();
   #isClosed = false;
 
   constructor(options: PeerPoolOptions) {
@@ -65,7 +67,6 @@ export class PeerPool {
   }
 
   async #connection(to: Endpoint): Promise<PeerConnection> {
-    const { ports, clientId, connectTimeoutMs: timeoutMs } = this.#options;
     const address = addressOf(to);
     for (;;) {
       if (this.#isClosed) throw new PeerError('closed', 'this node stops');
@@ -78,7 +79,7 @@ export class PeerPool {
     }
     // Addresses come from other nodes.
     if (!isConnectable(to)) throw new PeerError('closed', `${address} is not a valid address`);
-    const opened = PeerConnection.open(ports, { ...to, timeoutMs }, clientId);
+    const opened = this.#open(to);
     this.#connections.set(address, opened);
     opened.catch(() => {
       if (this.#connections.get(address) === opened) this.#connections.delete(address);
@@ -88,9 +89,20 @@ export class PeerPool {
     return connection;
   }
 
-  /** Closes all connections. Later requests reject with PeerError. */
+  #open(to: Endpoint): Promise<PeerConnection> {
+    const { ports, clientId, connectTimeoutMs: timeoutMs } = this.#options;
+    const { promise, resolve, reject } = Promise.withResolvers<PeerConnection>();
+    this.#opening.add(reject);
+    void PeerConnection.open(ports, { ...to, timeoutMs }, clientId)
+      .then((connection) => (this.#isClosed ? connection.close() : resolve(connection)), reject)
+      .finally(() => this.#opening.delete(reject));
+    return promise;
+  }
+
+  /** Closes all connections. Pending and later requests reject with PeerError. */
   close(): void {
     this.#isClosed = true;
+    for (const reject of this.#opening) reject(new PeerError('closed', 'this node stops'));
     for (const connection of this.#connections.values())
       connection.then(
         (one) => one.close(),
