@@ -12,6 +12,7 @@
 //           finish   the parts end their work on the logs
 //           close    the metadata, and then the logs, with the marker of a clean shutdown
 
+import { Tasks, timedOut } from '../common/flow/tasks.ts';
 import type { BucketStatus } from '../common/admin-api/bucket-status.ts';
 import type { MetricRegistry } from '../common/base/metrics.ts';
 import type { ConfigCache } from './core/config/config-cache.ts';
@@ -63,6 +64,9 @@ import { type TransactionsPart, transactionsPart } from './parts/transactions.ts
 import { undeletePart } from './parts/undelete.ts';
 import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
 import { removeShortened } from './host/membership/shortened-note.ts';
+
+/** A stop waits this long for tasks that still run. Their connections are closed by then, so they should end at once. */
+const lastTasksMs = 5_000;
 
 /** A controller serves these routes before its node has parts. Until then, `mirror` returns undefined. */
 const featureCommands = (mirror: () => MirrorPart | undefined): FeatureCommandRoutes => ({
@@ -273,6 +277,19 @@ export class Broker {
     return this.#stopping;
   }
 
+  /** The owners of the background work that has not ended. There are none after a stop. */
+  busyNames(): string[] {
+    return [...this.#context.tasks.busyNames(), ...this.cluster.tasks.busyNames()];
+  }
+
+  async #awaitTasks(): Promise<void> {
+    const { ports, tasks } = this.#context;
+    if ((await new Tasks(ports, 'stop').withTimeout(tasks.stop(), lastTasksMs)) === timedOut)
+      ports.logger.error('the broker stops although background work has not ended', {
+        tasks: tasks.busyNames().join(', '),
+      });
+  }
+
   async #stop(): Promise<void> {
     const { ports, deadlines, tasks } = this.#context;
     for (const part of this.#hasStarted ? this.#parts : [])
@@ -288,9 +305,9 @@ export class Broker {
     try {
       try {
         await this.cluster.close();
-        // Some tasks wait for the controller until its link is closed.
-        await tasks.stop();
       } finally {
+        // Some tasks wait for the controller until its link is closed.
+        await this.#awaitTasks();
         // Also after a failure of the metadata log: this releases the lock of the folder.
         await this.storage.close(this.#membership.brokerEpoch);
       }

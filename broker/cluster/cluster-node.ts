@@ -194,6 +194,7 @@ export class ClusterNode {
     const networks = await peerNetworks(options, security, lineage);
     const tasks = new Tasks(ports, 'node');
     const formation = new Formation({
+      tasks,
       ports: networks.toControllers,
       directory,
       nodeId: options.owner.brokerId,
@@ -261,7 +262,7 @@ export class ClusterNode {
         hasSourceFiles: loaded.config.caudalMirrorSourceDir !== '',
       }).start();
     const configs = new ConfigCache(owner);
-    const upkeep = this.#upkeepOf(quorum, configs);
+    const upkeep = this.#upkeepOf(quorum, configs, tasks);
     const workers = controllerWorkers({ ports: this.#networks.toBrokers, tasks, cluster, quorum, configs });
     const barrier = new ReadBarrier(this.#networks.toControllers, tasks, quorum);
     this.#clusterId = identity.clusterId;
@@ -269,10 +270,8 @@ export class ClusterNode {
     await this.#listen();
     const close = async (): Promise<void> => {
       tasks.cancel();
-      upkeep.stop();
       for (const part of [...workers, barrier, controller]) part.close();
-      await quorum.close();
-      await this.close();
+      await quorum.close().finally(() => this.close());
     };
     this.#options.onWait?.(() => quorum.startProblem);
     let isStarting = true;
@@ -293,22 +292,16 @@ export class ClusterNode {
     return { ...link, removedTopics, catchUp: (limitMs) => barrier.catchUp(limitMs), close };
   }
 
-  #upkeepOf({ node, publisher }: QuorumMetadata, configs: ConfigCache): VoterUpkeep {
+  #upkeepOf({ node, publisher }: QuorumMetadata, configs: ConfigCache, tasks: Tasks): VoterUpkeep {
     const { ports, cluster } = this.#options;
     const votersMax = (): number => configs.brokerConfig(publisher.image()).quorumVotersMax;
     const isLeaving = (id: number): boolean => isDraining(publisher.image(), brokerId(id));
     const locationOf = (id: number): BrokerLocation =>
       publisher.image().brokers.get(brokerId(id)) ?? unknownLocation;
-    const upkeep = new VoterUpkeep({
-      node,
-      ports,
-      joins: cluster.isController,
-      isLeaving,
-      votersMax,
-      locationOf,
-    });
+    const shared = { ports, tasks, node, votersMax, locationOf };
+    const upkeep = new VoterUpkeep({ ...shared, joins: cluster.isController, isLeaving });
     const controllers = this.#formation.formingNodes;
-    this.#firstVoters = new FirstVoters({ ports, node, upkeep, controllers, votersMax, locationOf });
+    this.#firstVoters = new FirstVoters({ ...shared, upkeep, controllers });
     return upkeep;
   }
 
@@ -430,7 +423,7 @@ export class ClusterNode {
           ...quorumRoutes({ node, log, clusterId }),
           ...voterRoutes({
             node,
-            requests: new VoterRequests({ node, upkeep, ports }),
+            requests: new VoterRequests({ node, upkeep, ports, tasks: this.#tasks }),
             clock: ports.clock,
           }),
         ],

@@ -63,7 +63,7 @@ for (const isStopped of [false, true])
     const due: (() => void)[] = [];
     const seen: string[] = [];
     const ports: RetryPorts = {
-      timers: {
+      tasks: {
         after(_, callback) {
           due.push(callback);
           return { cancel: () => undefined };

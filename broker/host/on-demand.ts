@@ -4,12 +4,12 @@
 // An import that has failed is not remembered: the next load tries again.
 
 import type { Logger } from '../../common/port/logger.ts';
-import type { Timers } from '../../common/port/timers.ts';
+import type { Tasks } from '../../common/flow/tasks.ts';
 
 const retryMs = 1_000;
 
 export interface RetryPorts {
-  readonly timers: Pick<Timers, 'after'>;
+  readonly tasks: Pick<Tasks, 'after'>;
   readonly logger: Pick<Logger, 'error'>;
 }
 
@@ -72,7 +72,7 @@ class LateFeature<Code, Feature> implements OnDemand<Feature> {
       // An error of `create` is a programmer error.
       if (this.#hasCode) throw error;
       ports.logger.error('the code of a feature failed to load; the broker tries again', { error });
-      ports.timers.after(retryMs, () => {
+      ports.tasks.after(retryMs, () => {
         if (!this.#isStopped) this.loadInBackground(ports, use);
       });
     });

@@ -5,6 +5,7 @@ import type { ConfigCache } from '../core/config/config-cache.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { identityFileName, type LogDirIdentity, openLogDir } from '../log/files/log-dir.ts';
 import { closeLogStore } from '../log/recovery/store-open.ts';
+import { Tasks } from '../../common/flow/tasks.ts';
 import type { FolderPlace } from '../../common/port/disk.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { openPartitionLogs, type PartitionLogs, type PartitionLogsOptions } from './partition-logs.ts';
@@ -59,13 +60,12 @@ const progressIntervalMs = 5_000;
 async function openWithProgress(
   options: PartitionLogsOptions & { readonly ports: BrokerPorts },
 ): Promise<PartitionLogs> {
-  const { timers, logger } = options.ports;
+  const tasks = new Tasks(options.ports, 'recovery');
   let progress = (): string => '';
-  const report = (): void => {
-    logger.info('recovery continues', { progress: progress() });
-    timer = timers.after(progressIntervalMs, report);
-  };
-  let timer = timers.after(progressIntervalMs, report);
+  tasks.repeat(progressIntervalMs, () => {
+    options.ports.logger.info('recovery continues', { progress: progress() });
+    return progressIntervalMs;
+  });
   const onStep = (step: () => string): void => {
     progress = step;
     options.onStep?.(step);
@@ -73,7 +73,7 @@ async function openWithProgress(
   try {
     return await openPartitionLogs({ ...options, onStep });
   } finally {
-    timer.cancel();
+    tasks.cancel();
   }
 }
 

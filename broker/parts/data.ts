@@ -31,12 +31,12 @@ const unsentRangesMax = 1024;
 
 export function dataPart(
   context: BrokerContext,
-  partitions: PartitionsPart,
+  { replicas, lookUps }: PartitionsPart,
   housekeeping: Housekeeping,
 ): DataPart {
   const { ports, loaded, storage, metadata, deadlines, config, cluster, traffic: observer } = context;
-  const { clock, crc32c, logger, disk, timers, random } = ports;
-  const { replicas, lookUps } = partitions;
+  const { clock, crc32c, logger, disk, random } = ports;
+  const { tasks, catchUp } = cluster;
   const sessions = new FetchSessionCache(
     {
       sessionsMax: loaded.config.maxIncrementalFetchSessionCacheSlots,
@@ -53,7 +53,7 @@ export function dataPart(
     pool: storage.pool,
     crc32c,
     coldReadsMax: limits.coldReadsMax,
-    inAdvance: { timers, limits: sequentialReadLimitsWithin(ports.memoryBytesMax) },
+    inAdvance: { tasks, limits: sequentialReadLimitsWithin(ports.memoryBytesMax) },
     ranges: trust && { ...trust, trustMs, unsentMax: unsentRangesMax },
   });
   const maxBytes = (): number => config().fetchMaxBytes;
@@ -81,7 +81,7 @@ export function dataPart(
     readPath,
     routes: [
       fetchRoute(fetching, async (request, sender) => (await oldFetch.load()).handle(request, sender)),
-      listOffsetsRoute({ replicas, lookUps, catchUp: cluster.catchUp, timers, clock, remoteTimeoutMs }),
+      listOffsetsRoute({ ...ports, tasks, replicas, lookUps, catchUp, remoteTimeoutMs }),
       offsetForLeaderEpochRoute(replicas),
       deleteRecordsRoute({
         replicas,

@@ -133,7 +133,7 @@ interface GroupListeners extends Pick<ExternalProgress, 'onGroupChanged'> {
 }
 
 function coordinatorOf(
-  { ports, metadata, controller, config, image, traffic, authorizer }: BrokerContext,
+  { ports, tasks, cluster, metadata, controller, config, image, traffic, authorizer }: BrokerContext,
   { replicas, membership, partitionVerifier, leaderOffsets, coordinatorReads }: PartitionsPart,
   { changes, rebalances, onGroupChanged }: GroupListeners,
 ): CoordinatorHost {
@@ -141,6 +141,8 @@ function coordinatorOf(
   const own = observedByBoth(groupChangesTo(changes, isLoading), rebalances.observer);
   const groups: CoordinatorHost = new CoordinatorHost({
     ...ports,
+    tasks: tasks.child('groups'),
+    nodeTasks: cluster.tasks,
     metadata,
     controller,
     membership,
@@ -164,6 +166,7 @@ const optionalGate = (gate: () => MemberGate | undefined): MemberGate => ({
 
 function offsetRelayOf({
   ports,
+  tasks,
   brokerId,
   image,
   internalTopics,
@@ -172,7 +175,14 @@ function offsetRelayOf({
   return onDemand({
     importCode: () => import('../server/api/groups/offset-relay.ts'),
     create: (code) =>
-      new code.OffsetRelay({ ...ports, brokerId, image, internalTopics, peers: cluster.peers?.('offsets') }),
+      new code.OffsetRelay({
+        ...ports,
+        tasks,
+        brokerId,
+        image,
+        internalTopics,
+        peers: cluster.peers?.('offsets'),
+      }),
     stop: (relay) => relay.stop(),
   });
 }

@@ -50,6 +50,7 @@ export function partitionsPart<Tier extends RemoteTier>(
   const tiering = (): Tier | undefined => tiered;
   const replicas = new ReplicaManager({
     ...ports,
+    tasks: context.tasks.child('replicas'),
     brokerId,
     store,
     topicConfig: (topic) => configs.topicConfig(metadata.image(), topic),

@@ -35,6 +35,8 @@ export function transactionsPart(
   const markers = new TransactionMarkers({ ...ports, replicas, groups, image: context.image });
   const transactions = new Transactions({
     ...ports,
+    tasks: context.tasks.child('transactions'),
+    nodeTasks: cluster.tasks,
     brokerId,
     metadata,
     membership,

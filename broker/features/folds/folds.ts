@@ -39,13 +39,13 @@ export class Folds {
 
   start(): void {
     if (this.#options.metadata.image().topics.visibleById.values().some(isFolding))
-      this.#work.loadInBackground(this.#options.ports);
+      this.#work.loadInBackground({ ...this.#options.ports, tasks: this.#options.tasks });
   }
 
   onMetadata(delta: MetadataDelta): void {
     if (this.work !== undefined) this.work.onMetadata(delta);
     else if (delta.topics.changed.values().some(({ after }) => isFolding(after)))
-      this.#work.loadInBackground(this.#options.ports);
+      this.#work.loadInBackground({ ...this.#options.ports, tasks: this.#options.tasks });
   }
 
   close(): void {

@@ -68,7 +68,8 @@ export function mirrorPart(dependencies: MirrorDependencies): MirrorPart {
     },
     unreservedNames: async (names) => (await mirrors.load()).reservedNames.unreserved(names),
     start: () => {
-      if (mirrorsIn(context.image()).length > 0) mirrors.loadInBackground(context.ports);
+      if (mirrorsIn(context.image()).length > 0)
+        mirrors.loadInBackground({ ...context.ports, tasks: context.tasks });
     },
     observe: (registry) => {
       metrics = registry;
@@ -78,7 +79,7 @@ export function mirrorPart(dependencies: MirrorDependencies): MirrorPart {
       gate.onMetadata();
       if (mirrors.loaded !== undefined) mirrors.loaded.onMetadata(delta);
       else if (delta.configs.changedResources.some(({ type }) => type === mirrorSettingsResourceType))
-        mirrors.loadInBackground(context.ports);
+        mirrors.loadInBackground({ ...context.ports, tasks: context.tasks });
     },
     onLateLeader: (topic) => mirrors.loaded?.onLateLeader(topic),
     stop: () => {

@@ -6,6 +6,7 @@ import type { ReadRights } from '../../core/group/group-view.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import { listedCount } from '../../core/metadata/feature-records/fold.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Compression } from '../../../common/port/compression.ts';
@@ -43,6 +44,8 @@ export interface CoordinatorHostOptions {
   readonly config: () => BrokerConfig;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly tasks: Tasks;
+  readonly nodeTasks: Tasks;
   readonly random: Random;
   readonly crc32c: Crc32c;
   readonly compression: Compression;
@@ -103,7 +106,7 @@ export class CoordinatorHost {
       metadata,
       replicas,
       shardFor: (partition) => new GroupShard(partition, dependencies),
-      timers,
+      tasks: options.tasks,
       sweepIntervalMs: () => config().offsetsRetentionCheckIntervalMs,
     });
   }

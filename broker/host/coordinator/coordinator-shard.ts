@@ -18,6 +18,8 @@ import { assert } from '../../../common/base/assert.ts';
 import type { Offset, WallMs } from '../../../common/base/brand.ts';
 import type { AnswerToken, CommandTable, Decision, ReplicatedMachine } from '../../../common/base/machine.ts';
 import type { LogStore } from '../../log/log-store.ts';
+import { backoffMs } from '../../../common/base/backoff.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Compression } from '../../../common/port/compression.ts';
@@ -41,6 +43,8 @@ export interface ShardDependencies {
   readonly crc32c: Crc32c;
   readonly clock: Clock;
   readonly timers: Timers;
+  /** They end after the connections, because a closed shard still has responses to send. */
+  readonly nodeTasks: Tasks;
   readonly logger: Logger;
   readonly time: DeadlineClock;
   readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
@@ -146,7 +150,8 @@ export abstract class CoordinatorShard<
   /** Calls `ask` at once, unless the shard is loading. Its command must not refer to a receive buffer. */
   afterLoad<Response>(ask: () => Promise<Response>): Promise<Response> {
     if (this.#state !== 'loading' && this.#early.length === 0) return ask();
-    if (this.#early.length === 0) this.#dependencies.timers.after(loadWaitMsMax, () => this.#releaseEarly());
+    if (this.#early.length === 0)
+      this.#dependencies.nodeTasks.after(loadWaitMsMax, () => this.#releaseEarly());
     return new Promise((resolve) => void this.#early.push(() => resolve(ask())));
   }
 
@@ -276,17 +281,17 @@ export abstract class CoordinatorShard<
   }
 
   #fail(reason: string): void {
-    const { logger, timers } = this.#dependencies;
+    const { logger, nodeTasks } = this.#dependencies;
     if (this.#state === 'closed') return;
     const { log } = this.partition.stored;
-    const retryInMs = Math.min(reloadDelayMsMax, reloadDelayMs << Math.min(this.#failures++, 8));
+    const retryInMs = backoffMs(this.#failures++, reloadDelayMs, reloadDelayMsMax);
     this.#machine = undefined;
     this.#state = 'failed';
     this.#refuseAll();
     if (log.closed) return;
     const { topic, partition } = log;
     logger.error('coordinator of a partition failed', { topic, partition, reason, retryInMs });
-    timers.after(retryInMs, () => {
+    nodeTasks.after(retryInMs, () => {
       if (this.#state === 'failed') void this.load();
     });
   }

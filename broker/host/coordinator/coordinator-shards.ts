@@ -3,7 +3,7 @@
 
 import { assert } from '../../../common/base/assert.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
-import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
@@ -24,7 +24,7 @@ export interface CoordinatorShardsOptions<OneShard> {
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly replicas: Pick<ReplicaManager, 'visibleTopicByName'>;
   readonly shardFor: (partition: PartitionLeader) => OneShard;
-  readonly timers: Timers;
+  readonly tasks: Tasks;
   readonly sweepIntervalMs: () => number;
 }
 
@@ -32,24 +32,20 @@ export class CoordinatorShards<OneShard extends Shard> {
   readonly #options: CoordinatorShardsOptions<OneShard>;
   /** By partition. */
   readonly #shards = new Map<number, OneShard>();
-  #sweep: TimerHandle | undefined;
-  #isClosed = false;
+  readonly #tasks: Tasks;
 
   constructor(options: CoordinatorShardsOptions<OneShard>) {
     this.#options = options;
+    this.#tasks = options.tasks.child(options.topicName);
   }
 
   /** Loads the partitions that this broker leads. Call it when the replicas are ready. */
   start(): void {
     this.reconcile();
-    this.#scheduleSweep();
-  }
-
-  #scheduleSweep(): void {
-    const { timers, sweepIntervalMs } = this.#options;
-    this.#sweep = timers.after(sweepIntervalMs(), () => {
-      for (const shard of this.all()) shard.sweep((portion) => void timers.after(0, portion));
-      this.#scheduleSweep();
+    const { sweepIntervalMs } = this.#options;
+    this.#tasks.repeat(sweepIntervalMs(), () => {
+      for (const shard of this.all()) shard.sweep((portion) => void this.#tasks.after(0, portion));
+      return sweepIntervalMs();
     });
   }
 
@@ -64,7 +60,7 @@ export class CoordinatorShards<OneShard extends Shard> {
 
   /** Loads the partitions that this broker leads now, and closes the others. */
   reconcile(): void {
-    if (this.#isClosed) return;
+    if (this.#tasks.isStopped) return;
     const { replicas: hosted, topicName, shardFor } = this.#options;
     const replicas = hosted.visibleTopicByName(topicName)?.replicas ?? [];
     for (const [index, shard] of this.#shards) {
@@ -89,7 +85,7 @@ export class CoordinatorShards<OneShard extends Shard> {
 
   /** NOT_COORDINATOR if another broker leads the partition, COORDINATOR_NOT_AVAILABLE if the topic does not exist yet. */
   of(key: string): OneShard | CoordinatorRefusal {
-    if (this.#isClosed) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
+    if (this.#tasks.isStopped) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
     const index = this.partitionOf(key);
     if (index === undefined) return new CoordinatorRefusal(errorCode.COORDINATOR_NOT_AVAILABLE);
     return this.#shards.get(index) ?? new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
@@ -99,7 +95,7 @@ export class CoordinatorShards<OneShard extends Shard> {
   async askAll<Response>(
     ask: (shard: OneShard) => Promise<Response | CoordinatorRefusal>,
   ): Promise<Response[] | CoordinatorRefusal> {
-    if (this.#isClosed) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
+    if (this.#tasks.isStopped) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
     const responses: Response[] = [];
     for (const answer of await Promise.all([...this.#shards.values()].map(ask))) {
       if (answer instanceof CoordinatorRefusal) return answer;
@@ -114,8 +110,7 @@ export class CoordinatorShards<OneShard extends Shard> {
 
   /** Pending requests get NOT_COORDINATOR. Responses that only wait for the disk are still sent. */
   close(): void {
-    this.#isClosed = true;
-    this.#sweep?.cancel();
+    this.#tasks.cancel();
     for (const shard of this.#shards.values()) shard.close();
   }
 }

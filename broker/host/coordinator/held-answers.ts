@@ -3,7 +3,7 @@
 
 import type { Offset } from '../../../common/base/brand.ts';
 import type { Clock } from '../../../common/port/clock.ts';
-import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { AckWaiter } from '../replication/ack-queue.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
@@ -28,7 +28,7 @@ interface Held extends AckWaiter {
 export interface HeldAnswersOptions {
   readonly partition: PartitionLeader;
   readonly clock: Clock;
-  readonly timers: Timers;
+  readonly nodeTasks: Tasks;
   readonly commitTimeoutMs: number;
   readonly onCommitted: () => void;
   /** Records that were already appended are not in the log any more, or this broker is no longer the leader. */
@@ -39,7 +39,7 @@ export class HeldAnswers {
   readonly #options: HeldAnswersOptions;
   /** In the order of their decisions. */
   readonly #held = new Set<Held>();
-  #timer: TimerHandle | undefined;
+  #isWatching = false;
 
   constructor(options: HeldAnswersOptions) {
     this.#options = options;
@@ -66,19 +66,20 @@ export class HeldAnswers {
     this.#held.add(held);
     partition.awaitAck(end, held, 0);
     // Without other replicas, a commit waits for the disk only.
-    if (this.#held.size > 0 && partition.hasFollowers) this.#watch();
+    if (this.#held.size > 0 && partition.hasFollowers && !this.#isWatching) void this.#watch();
   }
 
-  #watch(): void {
-    const { timers, clock } = this.#options;
-    const [oldest] = this.#held;
-    if (oldest === undefined || this.#timer !== undefined) return;
-    this.#timer = timers.after(Math.max(0, oldest.deadline - clock.monotonic()), () => {
-      this.#timer = undefined;
-      const now = clock.monotonic();
+  async #watch(): Promise<void> {
+    const { nodeTasks, clock } = this.#options;
+    this.#isWatching = true;
+    while (this.#held.size > 0) {
+      const [oldest] = this.#held;
+      await nodeTasks.sleep(Math.max(0, oldest!.deadline - clock.monotonic()));
+      // No follower fetches from a stopped node, and a task of the broker may wait for the response.
+      const now = nodeTasks.isStopped ? Infinity : clock.monotonic();
       this.#refuse(({ deadline }) => deadline <= now, errorCode.COORDINATOR_NOT_AVAILABLE);
-      this.#watch();
-    });
+    }
+    this.#isWatching = false;
   }
 
   refuseAll(code: ErrorCode): void {

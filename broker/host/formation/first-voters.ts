@@ -4,14 +4,15 @@
 // The wait cannot block itself: all of these nodes were running when the cluster was founded, and a node joins the voters before it is ready.
 // A node that starts later does not wait, because its cluster may have one voter for good reasons, as after `caudal quorum recover`.
 
-import { sleep } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { type LocationOf, VoterSpread } from '../../core/raft/voter-spread.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { QuorumNode } from '../raft/quorum-node.ts';
 import type { VoterUpkeep } from '../raft/voter-upkeep.ts';
 
 export interface FirstVotersOptions {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly tasks: Tasks;
   readonly node: QuorumNode;
   readonly upkeep: Pick<VoterUpkeep, 'hurry'>;
   /** The controllers that have formed the cluster. */
@@ -42,7 +43,7 @@ export class FirstVoters {
 
   /** Resolves when the quorum has its voters, after the time limit, or when `isAbandoned` returns true. */
   async wait(isAbandoned: () => boolean): Promise<void> {
-    const { ports, upkeep } = this.#options;
+    const { ports, tasks, upkeep } = this.#options;
     const endMs = ports.clock.monotonic() + waitMsMax;
     while (this.problem !== undefined && !isAbandoned()) {
       if (ports.clock.monotonic() > endMs)
@@ -50,7 +51,7 @@ export class FirstVoters {
           reason: this.problem,
         });
       upkeep.hurry();
-      await sleep(ports.timers, pollMs);
+      if (!(await tasks.sleep(pollMs))) return;
     }
   }
 }

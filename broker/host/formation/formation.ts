@@ -9,7 +9,7 @@ import { isNewLogDir, type LogDirIdentity, openLogDir } from '../../log/files/lo
 import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
 import { PeerPool } from '../../../common/peer/peer-pool.ts';
 import { addressOf, type Endpoint } from '../../../common/port/network.ts';
-import { sleep, type TimerHandle } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { withSpace } from '../start-space.ts';
 import {
@@ -31,6 +31,7 @@ export type RestoreFounder = (
 
 export interface FormationOptions extends Omit<FormationRules, 'wantsRestore'> {
   readonly ports: Pick<BrokerPorts, 'crc32c' | 'disk' | 'network' | 'timers' | 'random' | 'logger'>;
+  readonly tasks: Tasks;
   /** The data folder. */
   readonly directory: string;
   readonly nodeId: BrokerId;
@@ -58,7 +59,6 @@ export class Formation {
   #clusterId: string | undefined;
   #step: FormationStep = { kind: 'ask', reason: 'no node was asked yet', isProblem: false };
   #onEnd: (() => void) | undefined;
-  #reporting: TimerHandle | undefined;
   #isStopped = false;
   /** The nodes in the list, if this process has seen all of them without data, so that their cluster is new. Otherwise none. */
   formingNodes: readonly NodeStatus[] = [];
@@ -124,17 +124,17 @@ export class Formation {
 
   /** Resolves when this node can found or join a cluster, or after `stop`. */
   async #agree(): Promise<void> {
-    const { timers } = this.#options.ports;
-    this.#reporting = timers.after(firstReportMs, () => this.#report());
+    const tasks = this.#options.tasks.child('formation');
+    tasks.repeat(firstReportMs, () => this.#report());
     const { ports, nodeId, requestTimeoutMs: connectTimeoutMs } = this.#options;
     const pool = new PeerPool({ ports, clientId: `formation-${nodeId}`, connectTimeoutMs });
     await new Promise<void>((resolve, reject) => {
       this.#onEnd = resolve;
-      for (const peer of this.#options.peers) this.#follow(peer, pool).catch(reject);
+      for (const peer of this.#options.peers) this.#follow(peer, pool, tasks).catch(reject);
       this.#decide();
     });
     pool.close();
-    this.#reporting.cancel();
+    tasks.cancel();
   }
 
   #decide(): void {
@@ -158,8 +158,8 @@ export class Formation {
   }
 
   /** Asks one address until there is a cluster. The next request starts after the end of the last one. */
-  async #follow(peer: Endpoint, pool: PeerPool): Promise<void> {
-    const { ports, requestTimeoutMs } = this.#options;
+  async #follow(peer: Endpoint, pool: PeerPool, tasks: Tasks): Promise<void> {
+    const { requestTimeoutMs } = this.#options;
     while (!this.#isOver) {
       let answer: NodeStatus | undefined;
       try {
@@ -170,17 +170,17 @@ export class Formation {
       if (this.#isOver) break;
       this.#answers.set(addressOf(peer), answer ?? 'silent');
       this.#decide();
-      await sleep(ports.timers, askPauseMs);
+      if (!(await tasks.sleep(askPauseMs))) break;
     }
   }
 
-  #report(): void {
-    const { timers, logger } = this.#options.ports;
-    if (this.#step.kind !== 'ask') return;
+  #report(): number {
+    const { logger } = this.#options.ports;
+    if (this.#step.kind !== 'ask') return Infinity;
     const { reason, isProblem } = this.#step;
     if (isProblem) logger.warn('this node can join no cluster', { reason });
     else logger.info('waits for a cluster', { reason });
-    this.#reporting = timers.after(reportIntervalMs, () => this.#report());
+    return reportIntervalMs;
   }
 
   /** The process must stop. Ends the wait for a cluster, and lets no other node join through this one. */

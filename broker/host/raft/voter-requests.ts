@@ -4,7 +4,7 @@
 import type { ReplicaKey, Voter, VoterSet } from '../../core/raft/voter-set.ts';
 import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
 import type { Clock } from '../../../common/port/clock.ts';
-import type { Timers } from '../../../common/port/timers.ts';
+import { type Tasks, timedOut } from '../../../common/flow/tasks.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import { MetadataLogError } from '../metadata-log/metadata-log-error.ts';
 import type { QuorumNode } from './quorum-node.ts';
@@ -18,7 +18,8 @@ export interface VoterResult {
 export interface VoterRequestsOptions {
   readonly node: QuorumNode;
   readonly upkeep: VoterUpkeep;
-  readonly ports: { readonly clock: Clock; readonly timers: Timers };
+  readonly ports: { readonly clock: Clock };
+  readonly tasks: Tasks;
 }
 
 /** Kafka's RemoveRaftVoter has no timeout. */
@@ -127,20 +128,15 @@ export class VoterRequests {
 
   /** Waits for the commit, at most `timeoutMs`. */
   async #change(change: (voters: VoterSet) => VoterSet | undefined, timeoutMs: number): Promise<VoterResult> {
-    const { node, ports } = this.#options;
-    const { promise: late, resolve: giveUp } = Promise.withResolvers<VoterResult>();
-    const timer = ports.timers.after(timeoutMs, () =>
-      giveUp(timeoutMs === 0 ? done : tryLater('The change is not committed yet.')),
-    );
+    const { node, tasks } = this.#options;
     try {
-      return await Promise.race([node.changeVoters(change).then(() => done), late]);
+      const outcome = await tasks.withTimeout(node.changeVoters(change), timeoutMs);
+      return outcome === timedOut && timeoutMs !== 0 ? tryLater('The change is not committed yet.') : done;
     } catch (error) {
       if (!(error instanceof MetadataLogError)) throw error;
       return error.problem === 'not-leader'
         ? refused(errorCode.NOT_LEADER_OR_FOLLOWER, error.message)
         : tryLater(error.message);
-    } finally {
-      timer.cancel();
     }
   }
 }

@@ -11,14 +11,15 @@ import type { LocationOf } from '../../core/raft/voter-spread.ts';
 import { isPeerFailure, PeerError } from '../../../common/peer/peer-connection.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { ConnectError } from '../../../common/port/network.ts';
-import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { MetadataLogError } from '../metadata-log/metadata-log-error.ts';
 import type { QuorumNode } from './quorum-node.ts';
 import { askToJoin, askToUpdate } from './voter-wire.ts';
 
 export interface VoterUpkeepOptions {
   readonly node: QuorumNode;
-  readonly ports: { readonly clock: Clock; readonly timers: Timers };
+  readonly ports: { readonly clock: Clock };
+  readonly tasks: Tasks;
   /** This node wants to vote, and decides about others when it leads (controller.quorum.auto.join.enable). */
   readonly joins: boolean;
   /** True for a node that an administrator drains. It neither votes nor wants to. */
@@ -50,7 +51,6 @@ export class VoterUpkeep {
   readonly #candidates = new Map<number, Candidate>();
   /** Nodes that accepted no connection. They are no candidates, because the plan would choose them for their racks again and again. */
   readonly #unreached = new Set<number>();
-  #timer: TimerHandle | undefined;
   #isBusy = false;
   /** The leadership that is observed, and the last time at which a node wanted to vote in it. */
   #leadership: Leadership | undefined;
@@ -63,14 +63,10 @@ export class VoterUpkeep {
   }
 
   start(): void {
-    this.#timer = this.#options.ports.timers.after(periodMs, () => {
-      this.start();
-      void this.#look();
+    this.#options.tasks.repeat(periodMs, () => {
+      this.hurry();
+      return periodMs;
     });
-  }
-
-  stop(): void {
-    this.#timer?.cancel();
   }
 
   /** Does now what the next period would do. */

@@ -20,6 +20,7 @@ import type { DamagedPartitions } from '../../log/damaged-partitions.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import type { PlacedBatch } from '../../log/partition-log.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { Timers } from '../../../common/port/timers.ts';
@@ -66,6 +67,7 @@ export interface ReplicaManagerOptions extends Pick<ReplicaRolesOptions, 'report
   readonly brokerId: number;
   readonly store: LogStore;
   readonly timers: Timers;
+  readonly tasks: Tasks;
   readonly logger: Logger;
   readonly topicConfig: (topic: string) => TopicConfig;
   readonly damaged: DamagedPartitions;
@@ -104,6 +106,7 @@ export class ReplicaManager {
       brokerId: this.#brokerId,
       store,
       timers,
+      tasks: options.tasks,
       peers,
       logger,
       tiering: options.tiering,

@@ -1,8 +1,9 @@
 // Makes each replica of this broker a leader or a follower, as the metadata says, and starts and stops the fetches of followers.
 
 import type { BrokerId, Offset } from '../../../common/base/brand.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { DiskError } from '../../../common/port/disk.ts';
-import { sleep, type Timers } from '../../../common/port/timers.ts';
+import type { Timers } from '../../../common/port/timers.ts';
 import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts';
 import { noLeader, type PartitionImage } from '../../core/metadata/partition-image.ts';
 import type { RemovalReason } from '../../core/removal/reasons.ts';
@@ -35,6 +36,7 @@ export interface RolePeers {
 export interface ReplicaRolesOptions extends Omit<FollowerContext, 'crc32c' | 'compression'> {
   readonly brokerId: BrokerId;
   readonly timers: Timers;
+  readonly tasks: Tasks;
   /** Undefined if the cluster has only this broker. */
   readonly peers: RolePeers | undefined;
   /** Used without `peers`. */
@@ -170,7 +172,8 @@ export class ReplicaRoles {
         replica.advanceHighWatermark(replica.stored.log.logStartOffset);
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
-        await sleep(this.#options.timers, fullDiskRetryMs);
+        // The stop must not end this pause, because the next attempt follows at once.
+        await new Promise<void>((resolve) => void this.#options.tasks.after(fullDiskRetryMs, resolve));
       }
     });
   }

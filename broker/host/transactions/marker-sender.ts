@@ -13,6 +13,8 @@ import type { MetadataImage } from '../../core/metadata/image.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
 import { isWritable } from '../../core/metadata/feature-records/topic-mirror.ts';
 import { isCommit, type Transaction } from '../../core/txn/transaction.ts';
+import { backoffMs } from '../../../common/base/backoff.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
@@ -40,6 +42,7 @@ export interface MarkerSenderOptions {
   readonly image: () => MetadataImage;
   readonly clock: Pick<Clock, 'wall'>;
   readonly timers: Timers;
+  readonly tasks: Tasks;
   readonly logger: Logger;
   /** Sends a request to a broker, possibly to this one. Rejects if its result is unknown. */
   readonly write: (to: BrokerId, request: WriteTxnMarkersRequest) => Promise<WriteTxnMarkersResponse>;
@@ -86,8 +89,7 @@ export class MarkerSender {
   readonly #inFlight = new Map<BrokerId, readonly Marker[]>();
   #failed: Marker[] = [];
   #retry: TimerHandle | undefined;
-  #retryMs = retryMsMin;
-  #isClosed = false;
+  #failures = 0;
   readonly #pending = new Set<PendingTransaction>();
 
   constructor(options: MarkerSenderOptions) {
@@ -179,7 +181,7 @@ export class MarkerSender {
   }
 
   async #drain(broker: BrokerId, queue: Marker[]): Promise<void> {
-    while (queue.length > 0 && !this.#isClosed) {
+    while (queue.length > 0 && !this.#options.tasks.isStopped) {
       const sent = queue
         .splice(0, markersMax)
         .filter((marker) => marker.leader === broker && this.#isNeeded(marker));
@@ -208,7 +210,7 @@ export class MarkerSender {
       const { transactionalId, producerId } = pending.ended.transaction;
       const code = codes.get(`${producerId}/${partition}/${topic}`) ?? errorCode.UNKNOWN_SERVER_ERROR;
       if (isWritten(code) || (code === errorCode.POLICY_VIOLATION && this.#isMirrored(marker))) {
-        this.#retryMs = retryMsMin;
+        this.#failures = 0;
         this.#onWritten(marker);
         continue;
       }
@@ -233,9 +235,9 @@ export class MarkerSender {
     for (const marker of markers)
       if (now > (marker.untilMs ?? Infinity)) this.#onWritten(marker);
       else this.#failed.push(marker);
-    if (this.#retry !== undefined || this.#isClosed) return;
-    this.#retry = this.#options.timers.after(this.#retryMs, () => this.#retryFailed());
-    this.#retryMs = Math.min(retryMsMax, this.#retryMs * 2);
+    if (this.#retry !== undefined) return;
+    const waitMs = backoffMs(this.#failures++, retryMsMin, retryMsMax);
+    this.#retry = this.#options.tasks.after(waitMs, () => this.#retryFailed());
   }
 
   /**
@@ -257,11 +259,6 @@ export class MarkerSender {
     const failed = this.#failed;
     this.#failed = [];
     this.#enqueue(failed.filter((marker) => this.#isNeeded(marker)));
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    this.#retry?.cancel();
   }
 }
 

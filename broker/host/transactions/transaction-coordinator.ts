@@ -16,6 +16,7 @@ import {
   type Transaction,
 } from '../../core/txn/transaction.ts';
 import type { ProducerResponse } from '../../core/txn/txn-view.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Compression } from '../../../common/port/compression.ts';
@@ -60,6 +61,8 @@ export interface TransactionCoordinatorOptions {
   readonly config: () => BrokerConfig;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly tasks: Tasks;
+  readonly nodeTasks: Tasks;
   readonly crc32c: Crc32c;
   readonly compression: Compression;
   readonly logger: Logger;
@@ -111,7 +114,7 @@ export class TransactionCoordinator {
       metadata,
       replicas,
       shardFor: (partition) => new TxnShard(partition, dependencies),
-      timers,
+      tasks: options.tasks,
       sweepIntervalMs: () => current().transactionRemoveExpiredTransactionCleanupIntervalMs,
     });
     this.#shards.start();
@@ -224,7 +227,6 @@ export class TransactionCoordinator {
 
   /** Pending requests get NOT_COORDINATOR. Markers that are not written yet are sent by the next coordinator. */
   stop(): void {
-    this.#markers.close();
     this.#shards.close();
     this.#time.stop();
     this.#options.peers?.close();

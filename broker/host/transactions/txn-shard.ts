@@ -148,18 +148,13 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
   }
 
   /** Resolves when all markers of the transaction are written, or after `timeoutMs`. */
-  markersWritten(transactionalId: string, timeoutMs: number): Promise<void> {
+  async markersWritten(transactionalId: string, timeoutMs: number): Promise<void> {
     const current = this.machine?.transaction(transactionalId);
-    if (current === undefined || !isPrepared(current)) return Promise.resolve();
-    return new Promise((resolve) => {
-      const timer = this.#dependencies.timers.after(timeoutMs, resolve);
-      const waiting = this.#waiting.get(transactionalId) ?? [];
-      this.#waiting.set(transactionalId, waiting);
-      waiting.push(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    if (current === undefined || !isPrepared(current)) return;
+    const waiting = this.#waiting.get(transactionalId) ?? [];
+    this.#waiting.set(transactionalId, waiting);
+    const written = new Promise<void>((resolve) => void waiting.push(resolve));
+    await this.#dependencies.nodeTasks.withTimeout(written, timeoutMs);
   }
 
   #release(transactionalId: string): void {

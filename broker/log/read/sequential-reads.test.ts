@@ -41,7 +41,7 @@ class Bench {
       abandonedAfterReads,
       idleMs,
     };
-    this.readPath = new ReadPath({ pool, crc32c, coldReadsMax: 2, inAdvance: { timers, limits } });
+    this.readPath = new ReadPath({ pool, crc32c, coldReadsMax: 2, inAdvance: { tasks: timers, limits } });
     const { files } = this.fixture.log.context;
     const lease = files.lease.bind(files);
     files.lease = (path) => {

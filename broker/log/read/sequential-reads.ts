@@ -11,7 +11,7 @@ import { assert } from '../../../common/base/assert.ts';
 import type { Chunk } from '../../../common/base/chunk.ts';
 import type { SequentialReadLimits } from '../../limits.ts';
 import { DiskError } from '../../../common/port/disk.ts';
-import type { Timers } from '../../../common/port/timers.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { batchBaseOffset } from '../../../common/protocol/record-batch.ts';
 import { isCompacted } from '../log-config.ts';
 import { type ColdReadDependencies, nothingRead, readWholeBatches, selectBatches } from './log-reader.ts';
@@ -19,7 +19,7 @@ import type { FilePlace, ReadRange, ReadResult } from './read-result.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
 export interface SequentialReadsOptions extends ColdReadDependencies {
-  readonly timers: Pick<Timers, 'after'>;
+  readonly tasks: Pick<Tasks, 'after'>;
   /** Executes a read from a file when it is its turn. */
   readonly inTurn: (read: () => Promise<void>) => Promise<void>;
   readonly limits: SequentialReadLimits;
@@ -79,9 +79,9 @@ export class SequentialReads {
   }
 
   #scheduleIdleCheck(): void {
-    const { timers, limits } = this.#options;
+    const { tasks, limits } = this.#options;
     this.#checksIdle = true;
-    timers.after(limits.idleMs, () => this.#dropIdle());
+    tasks.after(limits.idleMs, () => this.#dropIdle());
   }
 
   /** Returns undefined, possibly later, if the range needs a normal read. */

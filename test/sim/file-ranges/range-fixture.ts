@@ -42,7 +42,7 @@ export class RangeFixture {
       crc32c,
       coldReadsMax: 2,
       ranges,
-      ...(limits && { inAdvance: { timers, limits } }),
+      ...(limits && { inAdvance: { tasks: timers, limits } }),
     });
   }
 

@@ -4,6 +4,7 @@ import { ChunkPool } from '../../../common/base/chunk.ts';
 import { loadConfig } from '../../../broker/config.ts';
 import { Formation } from '../../../broker/host/formation/formation.ts';
 import type { LogDirIdentity } from '../../../broker/log/files/log-dir.ts';
+import { Tasks } from '../../../common/flow/tasks.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { Endpoint } from '../../../common/port/network.ts';
 import { alwaysAdmit } from '../../../broker/server/connection/admission.ts';
@@ -62,6 +63,7 @@ export class FormationServer {
     const ports = { ...own, disk: withPowerCutAsIoError(this.#slow(disk)), logger: logger ?? own.logger };
     const formation = new Formation({
       ports,
+      tasks: new Tasks(ports, 'node'),
       directory,
       nodeId: brokerId(this.id),
       peers,

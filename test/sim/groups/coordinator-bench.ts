@@ -8,6 +8,7 @@ import { ReadPath } from '../../../broker/host/replication/read/read-path.ts';
 import { Replica } from '../../../broker/host/replication/replica.ts';
 import { StoredPartition } from '../../../broker/log/stored-partition.ts';
 import { nodeCompression as compression } from '../../../common/os/compression.ts';
+import { Tasks } from '../../../common/flow/tasks.ts';
 import { silentLogger } from '../../../common/port/logger.ts';
 import { lead } from '../log/led-replica.ts';
 import { LogFixture } from '../log/log-fixture.ts';
@@ -33,6 +34,7 @@ export class CoordinatorBench {
       scheduleFlush: () => undefined,
       clock: this.clock,
       timers: this.timers,
+      nodeTasks: new Tasks(this, 'node'),
       crc32c,
       compression,
       readPath: new ReadPath({ pool, crc32c, coldReadsMax: 2 }),

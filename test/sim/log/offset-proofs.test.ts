@@ -92,7 +92,7 @@ test('reads in advance, ranges of the file and scans stop at a moved batch', asy
   };
   const pool = new ChunkPool({ chunkBytesMin: 1024, freeBytesMax: 0 });
   for (const way of [
-    { inAdvance: { timers: new SimTimers(), limits: storageLimits.sequentialReads } },
+    { inAdvance: { tasks: new SimTimers(), limits: storageLimits.sequentialReads } },
     { ranges: { port, clock, trustMs: () => 1_000, unsentMax: 9 } },
   ]) {
     const path = new ReadPath({ pool, crc32c, coldReadsMax: 1, ...way });

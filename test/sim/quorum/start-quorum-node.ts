@@ -12,6 +12,7 @@ import { RaftLog } from '../../../broker/host/metadata-log/raft-log.ts';
 import { readRaftLog } from '../../../broker/host/metadata-log/stored-raft-log.ts';
 import { VoterRequests } from '../../../broker/host/raft/voter-requests.ts';
 import { VoterUpkeep } from '../../../broker/host/raft/voter-upkeep.ts';
+import { Tasks } from '../../../common/flow/tasks.ts';
 import type { Endpoint } from '../../../common/port/network.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
 import { alwaysAdmit } from '../../../broker/server/connection/admission.ts';
@@ -84,7 +85,9 @@ export async function startQuorumNode(start: QuorumNodeStart): Promise<RunningNo
     onProgress: () => void metadata.advance(node, log).catch(onError),
     onFatal: onError,
   });
+  const tasks = new Tasks(ports, 'node');
   const upkeep = new VoterUpkeep({
+    tasks,
     node,
     ports,
     joins,
@@ -92,7 +95,7 @@ export async function startQuorumNode(start: QuorumNodeStart): Promise<RunningNo
     votersMax: () => 5,
     locationOf: () => ({ rack: null, machine: null }),
   });
-  const requests = new VoterRequests({ node, upkeep, ports });
+  const requests = new VoterRequests({ node, upkeep, ports, tasks });
   const { config } = loadConfig({ flags: [], environment: {}, file: undefined });
   const routes = [
     ...quorumRoutes({ node, log, clusterId }),
@@ -119,7 +122,7 @@ export async function startQuorumNode(start: QuorumNodeStart): Promise<RunningNo
   node.start();
   upkeep.start();
   const stop = async (): Promise<void> => {
-    upkeep.stop();
+    tasks.cancel();
     await node.handOver();
     node.stop();
     await endpoint.close();

@@ -1,6 +1,8 @@
-/** A broker that stops does not end a connection before its first response. Some clients would not retry. */
+/** The waits of a broker that stops. It ends no connection before its first response: some clients would not retry. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Tasks } from '../../../common/flow/tasks.ts';
+import { type Logger, silentLogger } from '../../../common/port/logger.ts';
 import { firstRequestMs } from '../../../broker/limits.ts';
 import { PeerConnection } from '../../../common/peer/peer-connection.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../common/protocol/generated/api-versions.ts';
@@ -8,6 +10,7 @@ import { metadataApi, metadataRequest } from '../../../common/protocol/generated
 import { askOn } from '../world/sim-request.ts';
 import { brokerPort, startBroker } from '../world/sim-broker.ts';
 import { SimWorld } from '../world/sim-world.ts';
+import { StopCheck } from '../world/stop-check.ts';
 
 test('a stop waits for the first request of a new connection, and no longer', async () => {
   const world = new SimWorld(1);
@@ -30,4 +33,34 @@ test('a stop waits for the first request of a new connection, and no longer', as
     assert.equal(client.isOpen, false);
     await stopped;
   });
+});
+
+test('a stop gives up on a task after 5 s, names it, and still closes the logs', async ({ mock }) => {
+  const world = new SimWorld(1);
+  await world.run(async () => {
+    const machine = world.machine('10.0.0.1');
+    const errors: unknown[] = [];
+    const logger: Logger = { ...silentLogger, error: (_, fields) => void errors.push(fields) };
+    const children = mock.method(Tasks.prototype, 'child').mock;
+    const broker = await startBroker({ address: machine.address, ports: { ...machine.ports, logger } });
+    const groups = children.calls.find((call) => call.arguments[0] === 'groups')!.result!;
+    groups.run(() => new Promise(() => undefined));
+
+    const beganAt = world.timers.nowMs;
+    // The rejection comes from the check of the simulation.
+    await assert.rejects(broker.stop(), /has tasks or timers: broker\/groups$/);
+    assert.equal(Math.round((world.timers.nowMs - beganAt) / 1_000), 5);
+    assert.deepEqual(errors, [{ tasks: 'broker/groups' }]);
+    assert.equal((await startBroker(machine)).storage.wasClean, true);
+  });
+});
+
+test('the simulation notices a timer that a stop leaves behind', async () => {
+  const check = new StopCheck(new SimWorld(1));
+  const broker = { stop: () => Promise.resolve(), busyNames: () => [] };
+  check.watch(broker);
+  const timer = check.after(5_000, () => undefined);
+  await assert.rejects(broker.stop(), /after 5000 ms/);
+  timer.cancel();
+  await broker.stop();
 });

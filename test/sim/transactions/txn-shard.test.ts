@@ -30,6 +30,7 @@ class Bench extends CoordinatorBench {
     super(fixture, () => this.shard);
     this.markers = new MarkerSender({
       ...this.dependencies,
+      tasks: this.dependencies.nodeTasks,
       image: () => this.#image(),
       write: (to, request) => this.#write(to, request),
     });

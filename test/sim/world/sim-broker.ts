@@ -14,6 +14,7 @@ import type { BrokerOptions } from '../../../broker/parts/context.ts';
 import { loadConfig } from '../../../broker/config.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
 import { noTraffic } from '../../../broker/server/traffic.ts';
+import { StopCheck } from './stop-check.ts';
 
 /** Port on which simulated brokers listen. */
 export const brokerPort = 9092;
@@ -53,13 +54,17 @@ export function startBroker(
     ...(ports.bucket === undefined ? [] : ['caudal.remote.url=s3://simulated']),
     ...settings,
   ];
+  const check = new StopCheck(ports);
   const options = {
-    ports,
+    ports: { ...ports, timers: check },
     loaded: loadConfig({ flags, environment: {}, file: undefined }),
     clusterId: undefined,
     traffic: noTraffic,
     onFatal,
     ...rest,
   };
-  return Broker.start(options, onOpened);
+  return Broker.start(options, (broker) => {
+    check.watch(broker);
+    onOpened?.(broker);
+  });
 }

@@ -57,7 +57,7 @@ export function shareLeaderPart(
     requests.loaded === undefined ? requests.load().then(use) : use(requests.loaded);
   onWaitingDeadLetters((keys) => {
     if (requests.loaded !== undefined) void requests.loaded.leader.resumeDeadLetters(keys);
-    else requests.loadInBackground(ports, ({ leader }) => void leader.resumeDeadLetters(keys));
+    else requests.loadInBackground({ ...ports, tasks }, ({ leader }) => void leader.resumeDeadLetters(keys));
   });
   const shareLeader = (): ShareLeader | undefined => requests.loaded?.leader;
   return {

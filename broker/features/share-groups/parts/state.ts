@@ -31,6 +31,7 @@ export function shareStatePart(
   const host = new ShareStateHost({
     ...ports,
     tasks: tasks.child('share-state'),
+    nodeTasks: cluster.tasks,
     brokerId,
     metadata,
     membership,

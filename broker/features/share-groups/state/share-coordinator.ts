@@ -56,7 +56,7 @@ export class ShareCoordinator {
       metadata,
       replicas,
       shardFor: (partition) => new StateShard(partition, dependencies),
-      timers,
+      tasks: options.tasks,
       sweepIntervalMs: () => shareStateLimits.pruneIntervalMs,
     });
     this.#shards.start();

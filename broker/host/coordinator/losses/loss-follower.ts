@@ -2,9 +2,11 @@
 // asks the leaders where their logs were cut, and repeats that while a leader is away. It stores nothing: a new coordinator finds the same work.
 
 import type { EpochEnd } from '../../../../common/base/history/position.ts';
+import { backoffMs } from '../../../../common/base/backoff.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
-import { sleep, type Timers } from '../../../../common/port/timers.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
 import {
   type EpochQuestion,
   type FollowLossesCommand,
@@ -26,6 +28,7 @@ export interface LossFollowerOptions {
   readonly findEpochEnds: (questions: readonly EpochQuestion[]) => Promise<(EpochEnd | undefined)[]>;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly tasks: Tasks;
   readonly logger: Logger;
 }
 
@@ -102,21 +105,21 @@ export class LossFollower {
     for (const groupId of groupIds) groups.add(groupId);
     if (running !== undefined) return;
     this.#work.set(shard, groups);
-    void this.#run(shard, groups);
+    this.#options.tasks.run(() => this.#run(shard, groups));
   }
 
   async #run(shard: GroupShard, groups: Set<string>): Promise<void> {
-    const { timers } = this.#options;
+    const { tasks } = this.#options;
     // The caller may be in the middle of a decision.
     let waitMs = 0;
-    while (groups.size > 0 && shard.state === 'active') {
-      await sleep(timers, waitMs);
+    for (let round = 0; groups.size > 0 && shard.state === 'active'; round++) {
+      if (!(await tasks.sleep(waitMs))) break;
       const all = [...groups];
       groups.clear();
       for (let from = 0; from < all.length; from += groupsPerRound)
         for (const groupId of await this.#follow(shard, all.slice(from, from + groupsPerRound)))
           groups.add(groupId);
-      waitMs = Math.min(pauseMsMax, Math.max(pauseMs, waitMs * 2));
+      waitMs = backoffMs(round, pauseMs, pauseMsMax);
     }
     this.#work.delete(shard);
   }

@@ -26,7 +26,7 @@ import {
 } from '../../../log/read/read-result.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { SequentialReads } from '../../../log/read/sequential-reads.ts';
-import type { Timers } from '../../../../common/port/timers.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import { RangeReads, type RangeReadsOptions } from '../../../log/read/range-reads.ts';
 
@@ -34,7 +34,7 @@ export interface ReadPathOptions extends ColdReadDependencies {
   /** Maximum number of concurrent file reads. */
   readonly coldReadsMax: number;
   /** Undefined: nothing is read in advance. */
-  readonly inAdvance?: { readonly timers: Pick<Timers, 'after'>; readonly limits: SequentialReadLimits };
+  readonly inAdvance?: { readonly tasks: Pick<Tasks, 'after'>; readonly limits: SequentialReadLimits };
   /** Undefined: no read returns a range of a file. */
   readonly ranges?: RangeReadsOptions | undefined;
 }

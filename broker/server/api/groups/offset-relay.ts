@@ -12,7 +12,7 @@
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
-import type { Timers } from '../../../../common/port/timers.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { apiKey } from '../../../../common/protocol/api-keys.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { OffsetFetchResponse } from '../../../../common/protocol/generated/offset-fetch.ts';
@@ -30,7 +30,7 @@ export interface OffsetRelayOptions {
   /** Undefined if there are no other brokers. */
   readonly peers: BrokerPeers | undefined;
   readonly clock: Clock;
-  readonly timers: Timers;
+  readonly tasks: Tasks;
 }
 
 /** The fields that the messages of both APIs have. */
@@ -66,7 +66,6 @@ export class OffsetRelay {
   readonly #options: OffsetRelayOptions;
   /** The last request of each connection. Its promise resolves to true if no coordinator has answered it, and never rejects. */
   readonly #last = new WeakMap<ConnectionInfo, Promise<boolean>>();
-  #isStopped = false;
 
   constructor(options: OffsetRelayOptions) {
     this.#options = options;
@@ -96,15 +95,15 @@ export class OffsetRelay {
     request: OffsetsRequest,
     context: RequestContext,
   ): Promise<object | undefined> {
-    const { internalTopics, timers } = this.#options;
-    while (!this.#isStopped) {
+    const { internalTopics, tasks } = this.#options;
+    while (!tasks.isStopped) {
       await internalTopics.ensure(offsetsTopic);
       const response = await this.#askCoordinator(local, request, context);
       if (response !== undefined && !hasCoordinatorError(response as OffsetsResponse)) {
         if (local.api.key === apiKey.OffsetFetch) markMissingOffsets(response as OffsetFetchResponse);
         return response;
       }
-      await new Promise<void>((resolve) => timers.after(retryMs, resolve));
+      await tasks.sleep(retryMs);
       if (this.#isTooLate(context)) break;
     }
     return undefined;
@@ -122,7 +121,7 @@ export class OffsetRelay {
   ): Promise<object | undefined> {
     const { brokerId, image, peers } = this.#options;
     const partitions = image().topics.visibleByName.get(offsetsTopic.name)?.partitions;
-    if (partitions === undefined || this.#isStopped) return undefined;
+    if (partitions === undefined || this.#options.tasks.isStopped) return undefined;
     const { leader } = partitions[coordinatorPartition(request.groupId, partitions.length)]!;
     if (leader === brokerId) return local.handle(request, context);
     const api = { ...local.api, stableVersion: local.api.minVersion };
@@ -135,7 +134,6 @@ export class OffsetRelay {
   }
 
   stop(): void {
-    this.#isStopped = true;
     this.#options.peers?.close();
   }
 }

@@ -25,6 +25,7 @@ import type { ClusterLink } from '../../../host/cluster-link.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import type { TimestampLookups } from '../../../host/replication/read/timestamp-lookups.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -45,6 +46,7 @@ export interface ListOffsetsDependencies {
   readonly lookUps: TimestampLookups;
   readonly catchUp: ClusterLink['catchUp'];
   readonly timers: Timers;
+  readonly tasks: Tasks;
   readonly clock: Clock;
   /** For a request without a timeout. */
   readonly remoteTimeoutMs: () => number;
@@ -157,11 +159,8 @@ class ListOffsetsHandler {
   }
 
   async #untilFound(lookups: readonly Promise<void>[], timeoutMs: number): Promise<void> {
-    const { timers, remoteTimeoutMs } = this.#dependencies;
-    const { promise: timeout, resolve } = Promise.withResolvers<void>();
-    const timer = timers.after(timeoutMs > 0 ? timeoutMs : Math.min(remoteTimeoutMs(), 2 ** 31 - 1), resolve);
-    await Promise.race([Promise.all(lookups), timeout]);
-    timer.cancel();
+    const { tasks, remoteTimeoutMs } = this.#dependencies;
+    await tasks.withTimeout(Promise.all(lookups), timeoutMs > 0 ? timeoutMs : remoteTimeoutMs());
   }
 
   #hasUnknownPartition({ topics }: ListOffsetsRequest): boolean {

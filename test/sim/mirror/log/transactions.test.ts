@@ -1,5 +1,6 @@
 /** The transactions of this cluster meet the end of a copy. Each broker learns of that end at another moment. */
 import assert from 'node:assert/strict';
+import { Tasks } from '../../../../common/flow/tasks.ts';
 import type { MetadataImage } from '../../../../broker/core/metadata/image.ts';
 import type { Transaction } from '../../../../broker/core/txn/transaction.ts';
 import { MarkerSender } from '../../../../broker/host/transactions/marker-sender.ts';
@@ -19,6 +20,7 @@ async function markerRequests(side: MirrorSide, image: MetadataImage): Promise<n
   let isWritten = false;
   const sender = new MarkerSender({
     ...side.machine(1).ports,
+    tasks: new Tasks(side.machine(1).ports, 'test'),
     image: () => image,
     write: () => {
       const code = ++requests === 1 ? errorCode.POLICY_VIOLATION : errorCode.NONE;
