@@ -82,6 +82,29 @@ export class BrokerNetwork {
       await this.#route('iptables', '-A', 'FORWARD', '-s', from, '-d', to, '-j', 'DROP');
   }
 
+  /** Drops the packets from one broker to another: all, those to one port, or a random share. */
+  async drop(
+    from: number,
+    to: number,
+    { port, share }: { port?: string; share?: number } = {},
+  ): Promise<void> {
+    const ofPort = port === undefined ? [] : ['-p', 'tcp', '--dport', port];
+    const ofShare =
+      share === undefined ? [] : ['-m', 'statistic', '--mode', 'random', '--probability', String(share)];
+    await this.#addRule(from, to, ...ofPort, ...ofShare, '-j', 'DROP');
+  }
+
+  /** Lets only so many packets pass from one broker to another. */
+  async narrow(from: number, to: number, packetsPerSecond: number): Promise<void> {
+    await this.#addRule(from, to, '-m', 'limit', '--limit', `${packetsPerSecond}/s`, '-j', 'ACCEPT');
+    await this.drop(from, to);
+  }
+
+  #addRule(from: number, to: number, ...rule: readonly string[]): Promise<unknown> {
+    const link = ['-s', this.#site.nodeAddress(from), '-d', this.#site.nodeAddress(to)];
+    return this.#route('iptables', '-A', 'FORWARD', ...link, ...rule);
+  }
+
   /** Delays all packets that a broker sends. */
   async delay(id: number, delayMs: number): Promise<void> {
     const { device, table } = slow;

@@ -12,7 +12,7 @@ import { reservePort } from './reserved-port.ts';
 const pollMs = 100;
 /** Brokers on other hosts answer only health and metrics without a token. */
 const tokenSettings = { 'admin.token.file': fileURLToPath(new URL('admin-tokens.txt', import.meta.url)) };
-const adminToken = 'the-token-of-the-tests';
+export const adminToken = 'the-token-of-the-tests';
 
 /** Waits until each broker answers that all replicas are in sync and all voters of the quorum run. */
 export async function untilReplicated(brokers: Iterable<CaudalPeer>): Promise<void> {
@@ -33,6 +33,8 @@ export async function untilReplicated(brokers: Iterable<CaudalPeer>): Promise<vo
 export interface ClusterOptions extends Pick<CaudalOptions, 'program' | 'registry'> {
   /** Settings of single brokers, such as another rack. */
   readonly settingsOf?: (id: number) => CaudalOptions['settings'];
+  /** Default: temporary folders. */
+  readonly dataFolderOf?: (id: number) => string;
   /** Default: all brokers. */
   readonly voters?: number;
 }
@@ -56,7 +58,7 @@ export class CaudalCluster {
     size: number,
     settings: CaudalOptions['settings'] = {},
     hostOf: (id: number) => BrokerHost = () => thisMachine,
-    { settingsOf, voters = size, ...more }: ClusterOptions = {},
+    { settingsOf, dataFolderOf, voters = size, ...more }: ClusterOptions = {},
   ): Promise<CaudalCluster> {
     const controllers: string[] = [];
     while (controllers.length < size)
@@ -71,7 +73,8 @@ export class CaudalCluster {
         'broker.rack': `zone-${id}`,
         ...settingsOf?.(id),
       };
-      brokers.set(id, await caudalPeer({ ...more, args, settings: own, host: hostOf(id) }));
+      const folder = dataFolderOf && { dataFolder: dataFolderOf(id) };
+      brokers.set(id, await caudalPeer({ ...more, ...folder, args, settings: own, host: hostOf(id) }));
     }
     const cluster = new CaudalCluster(brokers, controllers);
     try {

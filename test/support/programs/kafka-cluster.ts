@@ -1,6 +1,12 @@
 /** Several nodes of Apache Kafka 4.4 that form a cluster. Each one is a broker and a controller, as in `CaudalCluster`. */
 import { randomBytes } from 'node:crypto';
+import { type BrokerHost, thisMachine } from '../caudal.ts';
 import { kafkaNode, type KafkaOptions, type KafkaPeer, reserveKafkaPorts } from './kafka-peer.ts';
+
+interface KafkaClusterOptions extends Pick<KafkaOptions, 'settings' | 'jvmFlags'> {
+  readonly hostOf?: (id: number) => BrokerHost;
+  readonly dataFolderOf?: (id: number) => string;
+}
 
 export class KafkaCluster {
   /** By node id, from 1 on. */
@@ -13,18 +19,28 @@ export class KafkaCluster {
   /** Resolves when all nodes serve. All of them vote from the start. */
   static async start(
     size: number,
-    { settings = {}, jvmFlags }: Pick<KafkaOptions, 'settings' | 'jvmFlags'> = {},
+    { settings = {}, jvmFlags, hostOf = () => thisMachine, dataFolderOf }: KafkaClusterOptions = {},
   ): Promise<KafkaCluster> {
     const ids = Array.from({ length: size }, (_, index) => index + 1);
     const ports = await Promise.all(ids.map(() => reserveKafkaPorts()));
-    const controllers = ports.map(({ controller }) => `127.0.0.1:${controller}`);
+    const controllers = ports.map(({ controller }, index) => `${hostOf(index + 1).address}:${controller}`);
     const voters = controllers.map((address, index) => `${index + 1}@${address}:${newUuid()}`);
     const clusterId = newUuid();
     const common = { roles: 'broker,controller', clusterId, controllers, settings } as const;
     const format = ['--initial-controllers', voters.join()];
     const flags = jvmFlags === undefined ? {} : { jvmFlags };
     const nodes = await Promise.all(
-      ids.map((id) => kafkaNode({ ...common, ...flags, id, format, ports: ports[id - 1]! })),
+      ids.map((id) =>
+        kafkaNode({
+          ...common,
+          ...flags,
+          id,
+          format,
+          ports: ports[id - 1]!,
+          host: hostOf(id),
+          dataFolder: dataFolderOf?.(id),
+        }),
+      ),
     );
     const cluster = new KafkaCluster(new Map(nodes.map((node, index) => [index + 1, node])));
     try {

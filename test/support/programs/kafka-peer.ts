@@ -7,6 +7,7 @@ import { cp, mkdir, open, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cached, stampOf } from '../cache.ts';
+import { type BrokerHost, thisMachine } from '../caudal.ts';
 import { kafkaClassPath, kafkaVersion, smallJvm } from './java.ts';
 import { MachineFault } from '../machine-fault.ts';
 import { patienceMs } from '../patience.ts';
@@ -57,7 +58,7 @@ export async function startKafka(options: KafkaOptions = {}): Promise<KafkaPeer>
   });
   await writeFile(join(workFolder, 'server.properties'), properties);
   const jvmFlags = options.jvmFlags ?? smallJvm(options.heapMb ?? 512);
-  const node = new KafkaPeer({ workFolder, dataFolder, ports, jvmFlags });
+  const node = new KafkaPeer({ workFolder, dataFolder, ports, jvmFlags, host: thisMachine });
   return startedOrRemoved(node).catch((cause: unknown) => {
     // Caudal may have written a given folder. If Kafka rejects it, that is a result.
     if (options.dataFolder !== undefined) throw cause;
@@ -76,6 +77,10 @@ export interface KafkaNodeOptions {
   readonly settings?: Readonly<Record<string, string>>;
   /** If undefined, unused ports are reserved. */
   readonly ports?: KafkaPorts;
+  /** Default: this machine. */
+  readonly host?: BrokerHost;
+  /** Default: a temporary one. */
+  readonly dataFolder?: string | undefined;
   /** All flags of the JVM, instead of those for a quick start. */
   readonly jvmFlags?: readonly string[];
 }
@@ -90,8 +95,8 @@ export async function kafkaNode(options: KafkaNodeOptions): Promise<KafkaPeer> {
   const { id, roles, clusterId, controllers, format = [], settings = {} } = options;
   const { ports = await reserveKafkaPorts(), jvmFlags = smallJvm(512) } = options;
   const workFolder = await temporaryFolder('kafka');
-  const dataFolder = join(workFolder, 'data');
-  const node = { roles, ports, dataFolder };
+  const { dataFolder = join(workFolder, 'data'), host = thisMachine } = options;
+  const node = { roles, ports, dataFolder, host };
   const quorum = {
     'node.id': String(id),
     'controller.quorum.bootstrap.servers': controllers.join(),
@@ -100,10 +105,11 @@ export async function kafkaNode(options: KafkaNodeOptions): Promise<KafkaPeer> {
   const file = join(workFolder, 'server.properties');
   await writeFile(file, propertiesOf({ ...node, settings: quorum }));
   await formatFolder(file, clusterId, format);
-  return new KafkaPeer({ workFolder, dataFolder, ports, jvmFlags });
+  return new KafkaPeer({ workFolder, dataFolder, ports, jvmFlags, host });
 }
 
 interface LaunchOptions {
+  readonly host: BrokerHost;
   readonly workFolder: string;
   readonly dataFolder: string;
   readonly ports: KafkaPorts;
@@ -121,8 +127,8 @@ export class KafkaPeer {
 
   constructor(launch: LaunchOptions) {
     this.#launch = launch;
-    this.bootstrap = `127.0.0.1:${launch.ports.broker}`;
-    this.controller = `127.0.0.1:${launch.ports.controller}`;
+    this.bootstrap = `${launch.host.address}:${launch.ports.broker}`;
+    this.controller = `${launch.host.address}:${launch.ports.controller}`;
     this.dataFolder = launch.dataFolder;
   }
 
@@ -131,12 +137,19 @@ export class KafkaPeer {
   }
 
   async start(): Promise<void> {
-    const { workFolder, jvmFlags } = this.#launch;
+    const { workFolder, jvmFlags, host } = this.#launch;
     const log = join(workFolder, 'server.log');
     const file = await open(log, 'w');
     const main = ['kafka.Kafka', join(workFolder, 'server.properties')];
-    const args = [...jvmFlags, '-cp', await kafkaClassPath(), ...main];
-    const child = adopt(spawn('java', args, { stdio: ['ignore', file.fd, file.fd] }));
+    const [command = '', ...args] = [
+      ...host.within,
+      'java',
+      ...jvmFlags,
+      '-cp',
+      await kafkaClassPath(),
+      ...main,
+    ];
+    const child = adopt(spawn(command, args, { stdio: ['ignore', file.fd, file.fd] }));
     this.#child = child;
     await file.close();
     const deadline = performance.now() + patienceMs;
@@ -187,6 +200,7 @@ const ownClusterProperties = ({ settings, ...node }: Omit<NodeProperties, 'roles
   });
 
 interface NodeProperties {
+  readonly host?: BrokerHost;
   readonly roles: string;
   readonly secondListener?: string | undefined;
   readonly ports: KafkaPorts;
@@ -194,10 +208,17 @@ interface NodeProperties {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-function propertiesOf({ roles, ports, dataFolder, settings, secondListener }: NodeProperties): string {
+function propertiesOf({
+  roles,
+  ports,
+  dataFolder,
+  settings,
+  secondListener,
+  host = thisMachine,
+}: NodeProperties): string {
   const addresses = {
-    broker: `PLAINTEXT://127.0.0.1:${ports.broker}`,
-    controller: `CONTROLLER://127.0.0.1:${ports.controller}`,
+    broker: `PLAINTEXT://${host.address}:${ports.broker}`,
+    controller: `CONTROLLER://${host.address}:${ports.controller}`,
   };
   const listeners = roles
     .split(',')

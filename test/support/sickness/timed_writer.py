@@ -1,0 +1,86 @@
+"""An idempotent producer of librdkafka: timed_writer.py BOOTSTRAP TOPIC PARTITIONS RECORDS_PER_SECOND RECORD_BYTES.
+
+It writes to the partitions in turn, whether or not earlier records are acknowledged. timed-writer.ts sends its commands.
+"""
+
+import itertools
+import json
+import sys
+import threading
+import time
+
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, TopicPartition
+
+bootstrap, topic = sys.argv[1:3]
+partitions, rate, record_bytes = map(int, sys.argv[3:])
+producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True})
+records = []
+errors = []
+ending = threading.Event()
+
+
+def now_ms():
+    return time.time() * 1000
+
+
+def on_delivery(error, message):
+    if error is None:
+        records[int(message.value())].update(ackedAt=now_ms(), offset=message.offset())
+    else:
+        errors.append(str(error))
+
+
+def write():
+    start = now_ms()
+    for number in itertools.count():
+        planned = start + number * 1000 / rate
+        producer.poll(0)
+        while (left := planned - now_ms()) > 0:
+            producer.poll(max(left, 1) / 1000)
+        if ending.is_set():
+            return
+        records.append({"partition": number % partitions, "plannedAt": planned})
+        value = str(number).ljust(record_bytes)
+        producer.produce(topic, value, partition=number % partitions, on_delivery=on_delivery)
+
+
+def stored_offsets():
+    """The offsets at which a consumer finds each record, by its number."""
+    consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "audit", "enable.partition.eof": True, "enable.auto.commit": False})
+    consumer.assign([TopicPartition(topic, one, OFFSET_BEGINNING) for one in range(partitions)])
+    found, ended = {}, set()
+    while len(ended) < partitions:
+        message = consumer.poll()
+        if message.error() is None:
+            found.setdefault(int(message.value()), []).append(message.offset())
+        elif message.error().code() == KafkaError._PARTITION_EOF:
+            ended.add(message.partition())
+    consumer.close()
+    return found
+
+
+def audit():
+    ending.set()
+    writing.join()
+    producer.flush()
+    found = stored_offsets()
+    acked = [(number, one["offset"]) for number, one in enumerate(records) if "ackedAt" in one]
+    return {
+        "acknowledged": len(acked),
+        "lost": sum(number not in found for number, _ in acked),
+        # librdkafka knows no offset if a broker has answered that a retry is a duplicate.
+        "moved": sum(offset is not None and offset not in found.get(number, [offset]) for number, offset in acked),
+        "repeated": sum(len(offsets) > 1 for offsets in found.values()),
+        "errors": sorted(set(errors)),
+    }
+
+
+writing = threading.Thread(target=write, daemon=True)
+writing.start()
+for line in sys.stdin:
+    command = json.loads(line)
+    if command["name"] == "audit":
+        answer = audit()
+    else:
+        answer = [dict(one) for one in list(records) if one["plannedAt"] >= command["since"]]
+    print(json.dumps({"id": command["id"], "answer": answer}), flush=True)
