@@ -22,7 +22,7 @@ import { type BrokerLocation, ownLocation, unknownLocation } from '../core/place
 import { BrokerLifecycle } from '../host/membership/broker-lifecycle.ts';
 import { controllerOnly } from '../host/membership/broker-membership.ts';
 import { ControllerRegistrar } from '../host/controller/controller-registrar.ts';
-import { controllerWorkers } from './controller-workers.ts';
+import { controllerWorkers, healthJudge } from './controller-workers.ts';
 import { ClusterController } from '../host/controller/cluster-controller.ts';
 import { FirstVoters } from '../host/formation/first-voters.ts';
 import { Formation, type RestoreFounder } from '../host/formation/formation.ts';
@@ -238,7 +238,10 @@ export class ClusterNode {
     this.quorum = quorum;
     const { node, publisher } = quorum;
     const tasks = this.#tasks.child('controller');
+    const configs = new ConfigCache(owner);
+    const forWorkers = { ports: this.#networks.toBrokers, tasks, cluster, quorum, configs };
     const controller = new ClusterController({
+      judge: healthJudge(forWorkers, this.health),
       tasks,
       ports: this.#networks.toControllers,
       brokerNetwork: this.#networks.toBrokers.network,
@@ -261,9 +264,8 @@ export class ClusterNode {
         hasBucket: loaded.config.caudalRemoteUrl !== '',
         hasSourceFiles: loaded.config.caudalMirrorSourceDir !== '',
       }).start();
-    const configs = new ConfigCache(owner);
     const upkeep = this.#upkeepOf(quorum, configs, tasks);
-    const workers = controllerWorkers({ ports: this.#networks.toBrokers, tasks, cluster, quorum, configs });
+    const workers = controllerWorkers(forWorkers);
     const barrier = new ReadBarrier(this.#networks.toControllers, tasks, quorum);
     this.#clusterId = identity.clusterId;
     this.#serve(quorum, controller, { upkeep, clusterId: identity.clusterId });
@@ -326,22 +328,22 @@ export class ClusterNode {
     const { incarnationId } = this;
     const shared = { ports, tasks: this.#tasks, metadata: view, brokerId: owner.brokerId, incarnationId };
     const { interBrokerListener: listenerName } = cluster;
+    const peers = (purpose: string): BrokerPeers =>
+      new BrokerPeers({ ...shared, listenerName, clientId: `broker-${owner.brokerId}-${purpose}` });
     return {
       tasks: this.#tasks,
       metadata: view,
       controller,
       replication: (own) =>
         new Replication({ ...shared, ...own, health: this.health, controller, listenerName }),
-      peers: (purpose) =>
-        new BrokerPeers({ ...shared, listenerName, clientId: `broker-${owner.brokerId}-${purpose}` }),
+      peers,
       membership: (addresses, data) => {
         if (!cluster.isBroker) return controllerOnly;
-        const identity = { clusterId, directoryId };
+        const own = { clusterId, directoryId, data, peers, health: this.health };
         const life = new BrokerLifecycle({
           ...shared,
           ...addresses,
-          ...identity,
-          data,
+          ...own,
           registry: controller,
           active: controller.active,
           controller,
@@ -457,7 +459,8 @@ export class ClusterNode {
 
   /** Registers the gauges of replication and of the quorum. Call it when the metadata is open. */
   observe(sources: PartitionSources, registry: MetricRegistry): void {
-    observeCluster(sources, this.quorum!, { registry, clock: this.#options.ports.clock });
+    const { clock } = this.#options.ports;
+    observeCluster(sources, this.quorum!, { registry, clock, health: this.health });
   }
 
   /** Level of `kraft.version`. With level 0, Kafka's controllers have fixed voters, which are not in the metadata log. */

@@ -7,6 +7,8 @@ import type { ClusterConfig } from '../core/config/controller-config.ts';
 import { BrokerCalls } from '../host/broker-calls.ts';
 import { BrokerPeers } from '../host/broker-peers.ts';
 import { ClusterBalancer } from '../host/controller/cluster-balancer.ts';
+import { HealthJudge } from '../host/controller/health-judge.ts';
+import type { NodeHealth } from '../host/node-health.ts';
 import { LogComparer } from '../host/controller/log-comparer.ts';
 import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
 import type { BrokerPorts } from '../ports.ts';
@@ -18,6 +20,20 @@ interface ControllerWorkersOptions {
   readonly quorum: QuorumMetadata;
   readonly configs: ConfigCache;
 }
+
+export const healthJudge = (
+  { ports, quorum, configs }: ControllerWorkersOptions,
+  health: NodeHealth,
+): HealthJudge =>
+  new HealthJudge({
+    ports,
+    metadata: quorum.publisher,
+    configs,
+    nodeId: brokerId(quorum.node.self.id),
+    health,
+    voterIds: () => quorum.node.raft.voters.voters.map(({ id }) => id),
+    resign: () => void quorum.resign(),
+  });
 
 export function controllerWorkers(options: ControllerWorkersOptions): (ClusterBalancer | LogComparer)[] {
   const { ports, tasks, cluster, quorum, configs } = options;

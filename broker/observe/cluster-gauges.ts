@@ -4,6 +4,8 @@
 import { brokerId } from '../../common/base/brand.ts';
 import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import { isReassigning, minIsrOf, noLeader } from '../core/metadata/partition-image.ts';
+import { isDemotion } from '../core/health/health-verdict.ts';
+import type { NodeHealth } from '../host/node-health.ts';
 import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
 import type { QuorumNode } from '../host/raft/quorum-node.ts';
 import { partitionMetrics } from './tables/broker-metrics.ts';
@@ -22,11 +24,16 @@ const observeAll = (registry: MetricRegistry, values: Values): void => {
 export function observeCluster(
   sources: PartitionSources,
   quorum: QuorumMetadata,
-  { registry, clock }: { readonly registry: MetricRegistry; readonly clock: Clock },
+  {
+    registry,
+    clock,
+    health,
+  }: { readonly registry: MetricRegistry; readonly clock: Clock; readonly health: NodeHealth },
 ): void {
   const here = brokerId(sources.storage.identity.nodeId);
   countIsrChanges(sources.metadata, here, registry);
   observeReplication(sources, registry);
+  observeFindings(health, registry);
   observeAll(registry, [[partitionMetrics.activeController, () => (quorum.isHere ? 1 : 0)]]);
   observeQuorum(quorum.node, registry);
   let appliedAt = clock.monotonic();
@@ -34,6 +41,16 @@ export function observeCluster(
     appliedAt = clock.monotonic();
   });
   observeAll(registry, [[quorumMetrics.sinceLastCommit, () => (clock.monotonic() - appliedAt) / 1000]]);
+}
+
+function observeFindings(health: NodeHealth, registry: MetricRegistry): void {
+  registry.observe(metrics.sickBrokers, () =>
+    health.verdict.findings.map(({ broker, cause }): MetricSample => [[String(broker), cause], 1]),
+  );
+  registry.observe(metrics.demotedBrokers, () => {
+    const demoted = new Set(health.verdict.findings.filter(isDemotion).map(({ broker }) => broker));
+    return Array.from(demoted, (broker): MetricSample => [[String(broker)], 1]);
+  });
 }
 
 function observeReplication(sources: PartitionSources, registry: MetricRegistry): void {

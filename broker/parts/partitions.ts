@@ -40,6 +40,8 @@ export interface PartitionsPart<Tier extends RemoteTier = RemoteTier> extends Pa
   readonly backgroundReads: ReadPath;
 }
 
+const diskFaults = { online: undefined, full: 'full-disk', offline: 'failed-disk' } as const;
+
 export function partitionsPart<Tier extends RemoteTier>(
   context: BrokerContext,
   createTier: (replicas: ReplicaManager) => Tier | undefined,
@@ -69,7 +71,8 @@ export function partitionsPart<Tier extends RemoteTier>(
       config,
     },
     {
-      canWrite: () => store.state === 'online' && node?.sickDisk.countsAsFailed !== true,
+      diskFault: () =>
+        node?.sickDisk.countsAsFailed === true ? diskFaults.offline : diskFaults[store.state],
       damagedReplicas: () => replicas.damagedReplicas(),
     },
   );

@@ -31,6 +31,7 @@ import { maxLevelOf, ownApisVersion, shareVersion } from '../metadata/features.t
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { topicNameProblem } from '../metadata/topic-name.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
+import { demotionMarkError } from './brokers/demotion-mark.ts';
 import type { ControllerView, ResourceValues } from './controller-view.ts';
 import { PartitionChanges } from './partition-changes.ts';
 import { stateIn } from './state-configs.ts';
@@ -92,7 +93,10 @@ export function decideConfigChange(
     }
     const values = { resource, before, after };
     const refused =
-      permissionError(values) ?? valuesError(view, values) ?? view.rules.configError(view, values);
+      permissionError(values) ??
+      valuesError(view, values) ??
+      demotionMarkError(view, values, records) ??
+      view.rules.configError(view, values);
     response.push({ resource, ...(refused ?? noError) });
     if (refused !== undefined) continue;
     pushDifference(records, values);

@@ -234,6 +234,11 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
     };
   }
 
+  /** The registrations at the last `takeUpdate`. */
+  get brokers(): MetadataImage['brokers'] {
+    return this.#image.brokers;
+  }
+
   apply(record: MetadataRecord, offset: Offset): void {
     this.#delta ??= new MetadataDelta(this.#image);
     this.#delta.apply(record, offset);

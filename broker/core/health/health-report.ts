@@ -2,6 +2,9 @@
 // active controller can compare brokers. No duration includes time for which the process itself stood still.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
+import type { HealthFinding } from './health-verdict.ts';
+
+export type DiskFault = 'full-disk' | 'failed-disk';
 
 export interface DiskReport {
   /** Age of the oldest write or sync that has not finished. 0 if there is none. */
@@ -23,8 +26,9 @@ export interface HealthReport {
   /** Time since the process last stood still, or started. */
   readonly awakeMs: number;
   readonly disk: DiskReport | undefined;
-  /** Only the links that are in use. */
+  readonly diskFault?: DiskFault | undefined;
+  /** Only the links that are probed. */
   readonly links: readonly LinkReport[];
-  /** The wall clock when the heartbeat was sent. */
-  readonly wallMs: number;
+  /** The findings of the last verdict, for a new controller. */
+  readonly findings: readonly HealthFinding[];
 }

@@ -11,6 +11,8 @@ export const sicknessCauses = [
   'bad-link',
   'wrong-clock',
   'manual',
+  'full-disk',
+  'failed-disk',
 ] as const;
 export type SicknessCause = (typeof sicknessCauses)[number];
 
@@ -23,7 +25,7 @@ export const findingOutcomes = [
   'needed',
   // Not demoted: a broker of another rack is demoted already.
   'other-demoted',
-  // A demotion does not cure this cause.
+  // Not demoted: that would not cure this cause, a voter runs Apache Kafka, or the demotion is not committed yet.
   'reported',
 ] as const;
 export type FindingOutcome = (typeof findingOutcomes)[number];
@@ -38,14 +40,10 @@ export interface HealthFinding {
   readonly measuredMs: number;
   /** For a disk: the time of a sync on the other brokers. Otherwise 0. */
   readonly usualMs: number;
+  /** The probes must be good for this time before a demoted broker returns. */
+  readonly waitMs?: number | undefined;
   /** The other ends of the failed links. */
   readonly peers: readonly BrokerId[];
-}
-
-export interface ClockReading {
-  readonly broker: BrokerId;
-  /** Compared with the wall clock of the active controller. */
-  readonly aheadMs: number;
 }
 
 export interface HealthVerdict {
@@ -54,15 +52,16 @@ export interface HealthVerdict {
   readonly probesDisks: boolean;
   /** Each link from or to one of these brokers is probed. */
   readonly probedBrokers: readonly BrokerId[];
-  readonly clocks: readonly ClockReading[];
 }
 
 export const emptyVerdict: HealthVerdict = {
   findings: [],
   probesDisks: false,
   probedBrokers: [],
-  clocks: [],
 };
+
+export const isProbing = ({ probesDisks, probedBrokers }: HealthVerdict): boolean =>
+  probesDisks || probedBrokers.length > 0;
 
 export const isDemotion = ({ outcome }: Pick<HealthFinding, 'outcome'>): boolean =>
   outcome === 'demoted' || outcome === 'recovering';

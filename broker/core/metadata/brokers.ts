@@ -34,8 +34,8 @@ export interface BrokerImage {
   readonly machine: string | null;
   readonly fenced: boolean;
   /**
-   * The broker gives up its leaderships and joins no ISR, because it shuts down or cannot write to its disk. KRaft records have one field
-   * for both cases: `inControlledShutdown`.
+   * The broker gives up its leaderships and joins no ISR, because it shuts down, is sick or cannot write to its disk. KRaft records have one field
+   * for all cases: `inControlledShutdown`.
    */
   readonly isDemoted: boolean;
   readonly logDirs: readonly Uuid[];

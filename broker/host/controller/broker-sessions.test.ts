@@ -18,6 +18,9 @@ import { brokerRegistrationRequest } from '../../../common/protocol/generated/br
 import { BrokerSessions } from './broker-sessions.ts';
 import type { ControllerGate } from './controller-gate.ts';
 import type { CommitLog } from '../metadata-log/commit-log.ts';
+import { ConfigCache } from '../../core/config/config-cache.ts';
+import { NodeHealth } from '../node-health.ts';
+import { HealthJudge } from './health-judge.ts';
 import { ControllerHost } from './controller-host.ts';
 import { MetadataPublisher } from '../metadata/metadata-view.ts';
 
@@ -66,6 +69,15 @@ class Sessions {
       controller,
       brokerId: brokerOne,
       sessionTimeoutMs: 4_000,
+      judge: new HealthJudge({
+        ports,
+        metadata,
+        configs: new ConfigCache({ brokerId: brokerOne, staticConfigs: new Map() }),
+        nodeId: brokerOne,
+        health: new NodeHealth(brokerOne),
+        voterIds: () => [],
+        resign: () => undefined,
+      }),
       interBrokerListener: undefined,
       formerController: () => undefined,
     });

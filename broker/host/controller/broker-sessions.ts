@@ -10,6 +10,7 @@
 
 import type { Tasks } from '../../../common/flow/tasks.ts';
 import { brokerId, type BrokerId, type MonotonicMs, type WallMs } from '../../../common/base/brand.ts';
+import { verdictFields } from '../../core/health/health-tags.ts';
 import { type BrokerImage, machineIn } from '../../core/metadata/brokers.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type { BrokerPorts } from '../../ports.ts';
@@ -28,6 +29,7 @@ import { DeadlineClock, type Timed } from '../deadline-clock.ts';
 import type { BrokerRegistry } from './broker-registry.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import { obeysFlushMode } from './flush-mode-tag.ts';
+import type { HealthJudge } from './health-judge.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import { ProcessWatch } from './process-watch.ts';
 import { shortenedIn } from './shortened-logs-tag.ts';
@@ -48,6 +50,7 @@ export interface BrokerSessionsOptions {
   /** The broker of this process. It is not watched. */
   readonly brokerId: BrokerId;
   readonly sessionTimeoutMs: number;
+  readonly judge: HealthJudge;
   /** The last controller on another node. If it fell silent, the election has already taken a part of its session. */
   readonly formerController: () => HeardController | undefined;
   /** Name of the listener where other brokers are dialled. Undefined: their first one. */
@@ -116,6 +119,7 @@ export class BrokerSessions implements BrokerRegistry, Timed {
   end(): void {
     this.#isActive = false;
     this.#sessions.clear();
+    this.#options.judge.end();
     this.#watch.stop();
     this.#deadlines.stop();
   }
@@ -148,28 +152,33 @@ export class BrokerSessions implements BrokerRegistry, Timed {
   }
 
   async heartbeat(request: BrokerHeartbeatRequest): Promise<BrokerHeartbeatResponse> {
-    const { controller, metadata } = this.#options;
+    const { controller, metadata, judge } = this.#options;
     const id = brokerId(request.brokerId);
     const { brokerEpoch, currentMetadataOffset } = request;
     // The session is renewed before the controller has time for the command.
-    if (this.#isActive && metadata.image().brokers.get(id)?.epoch === brokerEpoch)
+    if (this.#isActive && metadata.image().brokers.get(id)?.epoch === brokerEpoch) {
       this.#renew(id, brokerEpoch, currentMetadataOffset);
+      judge.onHeartbeat(request, (other) => this.#sessions.has(other));
+    }
     const othersMetadataOffset = this.#lowestOffsetOfOthers(id);
     const result = await controller.propose('brokerHeartbeat', {
       ...request,
       brokerId: id,
       machine: machineIn(request.unknownTags),
       othersMetadataOffset,
+      demotion: judge.demotionOf(id),
     });
+    // An empty verdict would make the broker forget the findings that the next controller needs.
+    if (!this.#isActive) throw new ProposalError('not-controller', 'this node is not the active controller');
     // The process ends now. Its successor may register at once.
     if (result.shouldShutDown) this.#forget(id, brokerEpoch);
-    return brokerHeartbeatResponse(result);
+    return brokerHeartbeatResponse({ ...result, unknownTags: verdictFields(judge.verdict) });
   }
 
   #lowestOffsetOfOthers(id: BrokerId): number {
     let lowest = Infinity;
     for (const other of this.#options.metadata.image().brokers.values())
-      if (other.id !== id && !other.fenced)
+      if (other.id !== id && !other.fenced && !this.#options.judge.isStalled(other.id))
         lowest = Math.min(lowest, this.#sessions.get(other.id)?.metadataOffset ?? -1);
     return lowest;
   }

@@ -2,7 +2,8 @@
 //
 // Decisions use the applied state, committed or not, so that two requests for one name cannot both succeed. Proposals that arrive
 // while an append is in flight form the next group: one batch and one sync for all of them. An answer waits until everything that
-// its decision was based on is committed, even if the command writes nothing itself.
+// its decision was based on is committed, even if the command writes nothing itself. A heartbeat that changes nothing is
+// based on the registrations alone. So it is answered also while the disk stalls, and the verdict on health gets out.
 //
 // A failed append discards the controller's state. The next state starts from the committed image, which equals a replay of the log
 // (images never change). All commands that were applied but not committed are answered with the error. If only the offsets were wrong,
@@ -84,7 +85,7 @@ export class ControllerHost implements ControllerGate {
         return reject(new ProposalError('queue-full', `${proposalsMax} commands wait for the metadata log`));
       }
       this.#decide(name, command, { resolve, reject });
-      this.#flushing ??= this.#flush();
+      if (this.#waiting.length > 0) this.#flushing ??= this.#flush();
     });
   }
 
@@ -98,6 +99,8 @@ export class ControllerHost implements ControllerGate {
   ): void {
     const at = this.#nextOffset;
     const { records, response } = this.#controller.decide(name, command, this.#options.clock.wall(), at);
+    if (name === 'brokerHeartbeat' && records.length === 0 && this.#areBrokersCommitted())
+      return caller.resolve(response);
     for (const record of records) {
       this.#controller.apply(record, this.#nextOffset);
       this.#nextOffset = offsetAdd(this.#nextOffset, 1);
@@ -110,6 +113,10 @@ export class ControllerHost implements ControllerGate {
       refuse: caller.reject,
       decideAgain: () => this.#decide(name, command, caller),
     });
+  }
+
+  #areBrokersCommitted(): boolean {
+    return this.#controller.brokers === this.#options.publisher.image().brokers;
   }
 
   async #flush(): Promise<void> {

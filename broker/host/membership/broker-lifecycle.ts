@@ -34,11 +34,14 @@ import type { BrokerRegistry } from '../controller/broker-registry.ts';
 import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
 import { flushModeField } from '../controller/flush-mode-tag.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
+import { HealthReporter, type HealthReporterOptions } from './health-reporter.ts';
 import { ownFeatures } from './own-features.ts';
 import type { ShortenedLogs } from '../../core/controller/brokers/shortened-logs.ts';
 import { shortenedFields } from '../controller/shortened-logs-tag.ts';
 
-export interface BrokerLifecycleOptions extends AdvertisedAddresses {
+export interface BrokerLifecycleOptions
+  extends AdvertisedAddresses,
+    Pick<HealthReporterOptions, 'health' | 'peers'> {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
   readonly tasks: Tasks;
   readonly metadata: Pick<MetadataView, 'image'>;
@@ -77,6 +80,7 @@ type State = 'fenced' | 'active' | 'may-stop';
 export class BrokerLifecycle implements BrokerMembership {
   readonly #options: BrokerLifecycleOptions;
   readonly #tasks: Tasks;
+  readonly #reporter: HealthReporter;
   #requests: Loop | undefined;
   /** Settled when the broker is active for the first time. */
   #beginning: PromiseWithResolvers<void> | undefined;
@@ -100,6 +104,8 @@ export class BrokerLifecycle implements BrokerMembership {
   constructor(options: BrokerLifecycleOptions) {
     this.#options = options;
     this.#tasks = options.tasks.child('membership');
+    this.#reporter = new HealthReporter({ ...options, tasks: this.#tasks });
+    options.health.reportNow = () => this.onDiskState();
   }
 
   /** -1 before the first registration. */
@@ -113,6 +119,7 @@ export class BrokerLifecycle implements BrokerMembership {
 
   get mayBeReplaced(): boolean {
     const { ports, config } = this.#options;
+    if (this.#reporter.missesDemotion) return true;
     return ports.clock.monotonic() - this.#renewedAt > config().brokerSessionTimeoutMs;
   }
 
@@ -216,6 +223,7 @@ export class BrokerLifecycle implements BrokerMembership {
     const { registry, active, metadata, brokerId, config, ports } = this.#options;
     // The controller in this process also answers when it was replaced and does not know it yet.
     const validAt = active.confirmedAt ?? ports.clock.monotonic();
+    const { unknownTags = [] } = machineFields(ownLocation(config(), this.#options.hostName).machine);
     const response = await registry.heartbeat(
       brokerHeartbeatRequest({
         brokerId,
@@ -223,7 +231,7 @@ export class BrokerLifecycle implements BrokerMembership {
         currentMetadataOffset: metadata.image().lastContainedOffset,
         wantShutDown: this.#wantShutDown,
         offlineLogDirs: this.#offlineDirectories(),
-        ...machineFields(ownLocation(config(), this.#options.hostName).machine),
+        unknownTags: [...unknownTags, this.#reporter.reportField()],
       }),
     );
     if (response.errorCode !== errorCode.NONE) {
@@ -231,24 +239,25 @@ export class BrokerLifecycle implements BrokerMembership {
       this.#isRegistered = false;
       return 0;
     }
+    if (!this.#tasks.isStopped) this.#reporter.onAnswer(response);
     if (!response.isFenced) this.#renewedAt = Math.max(this.#renewedAt, validAt);
     const before = this.#state;
     this.#state = response.isFenced ? 'fenced' : 'active';
     if (response.shouldShutDown) this.#state = 'may-stop';
     else if (this.#state !== before) ports.logger.info(`broker is ${this.#state}`);
     if (this.#state === 'active') this.#beginning?.resolve();
-    return this.#state === 'fenced' || this.#wantShutDown ? shortPauseMs : config().brokerHeartbeatIntervalMs;
+    return this.#state === 'fenced' || this.#wantShutDown ? shortPauseMs : this.#reporter.intervalMs;
   }
 
   #offlineDirectories(): Uuid[] {
     const { ports, data, directoryId } = this.#options;
     const now = ports.clock.monotonic();
-    if (!data.canWrite()) this.#writableAt = now + writableMs;
+    if (data.diskFault() !== undefined) this.#writableAt = now + writableMs;
     return now < this.#writableAt || this.#isFencedWithoutDisk ? [directoryId] : [];
   }
 
   /**
-   * True if this broker was fenced after it had reported its disk. It must repeat the report until it is active: otherwise the controller
+   * True if this broker was fenced while it was demoted. It must report its disk until it is active: otherwise the controller
    * would take it for a broker that shuts down, and keep it fenced.
    */
   get #isFencedWithoutDisk(): boolean {
@@ -299,6 +308,7 @@ export class BrokerLifecycle implements BrokerMembership {
   /** Sends no more heartbeats. */
   stop(): void {
     this.#tasks.cancel();
+    this.#reporter.close();
     this.#beginning?.reject(new RegistrationError('the broker stops'));
   }
 }

@@ -2,6 +2,7 @@
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { ListenerAddress } from '../../core/config/listener-config.ts';
+import type { DiskFault } from '../../core/health/health-report.ts';
 import type { ShortenedLogs } from '../../core/controller/brokers/shortened-logs.ts';
 
 export interface PartitionsOfTopic {
@@ -11,8 +12,8 @@ export interface PartitionsOfTopic {
 
 /** The state of this broker's data, which it reports to the controller. */
 export interface BrokerData {
-  /** False while the disk is full or has failed. */
-  readonly canWrite: () => boolean;
+  /** Undefined while the disk can be written. */
+  readonly diskFault: () => DiskFault | undefined;
   /** Damaged replicas that the cluster counts on, although others have all records. */
   readonly damagedReplicas: () => readonly PartitionsOfTopic[];
 }

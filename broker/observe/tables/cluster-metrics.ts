@@ -15,6 +15,8 @@ export const replicationMetrics: Readonly<
     | 'maxLag'
     | 'activeBrokers'
     | 'fencedBrokers'
+    | 'sickBrokers'
+    | 'demotedBrokers'
     | 'notPreferred'
     | 'stoppingLosses',
     MetricDefinition
@@ -59,6 +61,14 @@ export const replicationMetrics: Readonly<
     'kafka_controller_kafkacontroller_fencedbrokercount',
     'Registered brokers that are fenced, because they have stopped or do not respond.',
   ),
+  sickBrokers: gauge(
+    'caudal_broker_sick',
+    '1 for each problem that the active controller has found in a broker. All brokers report it.',
+    ['sick_broker', 'cause'],
+  ),
+  demotedBrokers: gauge('caudal_broker_demoted', '1 for each demoted broker. All brokers report it.', [
+    'sick_broker',
+  ]),
   notPreferred: gauge(
     'kafka_controller_kafkacontroller_preferredreplicaimbalancecount',
     'Partitions whose leader is not the preferred replica.',

@@ -7,13 +7,14 @@
 // once all other brokers know the new leaders. Until then, it leads the partitions that no other broker can lead.
 //
 // A broker that cannot write to its disk is demoted in the same way (`isDemoted`), but it does not stop. When it can write again, it gets
-// back into the ISRs of its partitions.
+// back into the ISRs of its partitions. The same holds for a broker that is sick, or that an administrator has demoted.
 //
 // Each heartbeat names the machine of the broker. So a controller learns it also if one of an older release has registered that broker.
 
 import type { BrokerId, Uuid } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import { type DemotionReason, needFor } from '../../health/demotion-safety.ts';
 import { type BrokerImage, registrationRecord } from '../../metadata/brokers.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { leaderUnchanged, sameItems } from '../../metadata/partition-image.ts';
@@ -32,6 +33,8 @@ export interface BrokerHeartbeatCommand {
   /** Data folders that get no new partitions. Null or undefined: unchanged. */
   readonly cordonedLogDirs?: readonly Uuid[] | null;
   readonly machine?: string | null;
+  /** The verdict on the health of this broker demotes it. */
+  readonly demotion?: DemotionReason | undefined;
   /** The lowest `currentMetadataOffset` of the other brokers that are not fenced. Infinity if there are none. */
   readonly othersMetadataOffset: number;
 }
@@ -80,13 +83,13 @@ interface Step {
 function heartbeatOfFenced(
   view: ControllerView,
   broker: BrokerImage,
-  { wantFence, wantShutDown, offlineLogDirs }: BrokerHeartbeatCommand,
+  { wantFence, wantShutDown, offlineLogDirs, demotion }: BrokerHeartbeatCommand,
   isCaughtUp: boolean,
 ): Step {
   const canWrite = offlineLogDirs.length === 0;
   // A broker that has begun to shut down serves again only after a new registration.
   const isFenced = wantFence || wantShutDown || !isCaughtUp || (broker.isDemoted && canWrite);
-  const inControlledShutdown = canWrite ? 0 : 1;
+  const inControlledShutdown = canWrite && demotion === undefined ? 0 : 1;
   const records = isFenced ? [] : changedRegistration(view, broker, { fenced: -1, inControlledShutdown });
   return { records, isFenced, shouldShutDown: wantShutDown };
 }
@@ -113,16 +116,21 @@ function heartbeatOfActive(
   return { records, isFenced: true, shouldShutDown: wantShutDown };
 }
 
-/** Demotes a broker whose disk has become unwritable, and ends the demotion when the disk is writable again. */
+/** Demotes a broker that is sick or cannot write, and ends the demotion afterwards. */
 function changedAbility(
   view: ControllerView,
   broker: BrokerImage,
-  { offlineLogDirs }: BrokerHeartbeatCommand,
+  { offlineLogDirs, demotion }: BrokerHeartbeatCommand,
   isCaughtUp: boolean,
 ): readonly MetadataRecord[] {
   const canWrite = offlineLogDirs.length === 0;
-  if (canWrite !== broker.isDemoted) return [];
-  if (!canWrite) return changedRegistration(view, broker, { inControlledShutdown: 1 });
+  const mustBeDemoted = !canWrite || demotion !== undefined;
+  if (mustBeDemoted === broker.isDemoted) return [];
+  if (mustBeDemoted) {
+    // The verdict knows only the committed metadata. An ISR may have shrunk since.
+    if (canWrite && needFor(view, [broker.id], demotion!) !== undefined) return [];
+    return changedRegistration(view, broker, { inControlledShutdown: 1 });
+  }
   // An old heartbeat may arrive after the first one of a shutdown.
   if (!isCaughtUp) return [];
   return withPartitions(view, broker, registrationRecord({ ...broker, isDemoted: false }));

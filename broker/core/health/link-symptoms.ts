@@ -1,0 +1,74 @@
+// Finds the broker that is to blame for silent links. Silence counts only for the time in which both ends have
+// provably run, so a paused or dead process is not unreachable. One bad link has no culprit.
+
+import type { BrokerId } from '../../../common/base/brand.ts';
+import { freshMs, type ProbeResult, type ReceivedReport, type Symptom } from './symptoms.ts';
+
+export interface SilentLink {
+  readonly from: BrokerId;
+  readonly to: BrokerId;
+  /** The time of silence in which both ends have run. */
+  readonly provenMs: number;
+}
+
+/** One link of a culprit must be silent for this time. The others need half: their probes may begin later. */
+const cutMs = 2_000;
+/** Longer than `cutMs`, so that a culprit is found first. */
+const badLinkMs = 3_000;
+
+export function silentLinks(reports: readonly ReceivedReport[], now: number): SilentLink[] {
+  const silent: SilentLink[] = [];
+  for (const from of reports)
+    for (const { broker, silentMs } of from.links) {
+      const to = silentMs > 0 ? reports.find((report) => report.broker === broker) : undefined;
+      if (to === undefined) continue;
+      const start = Math.max(from.at - silentMs, from.at - from.awakeMs, to.at - to.awakeMs);
+      const end = Math.min(from.at, to.at);
+      silent.push({ from: from.broker, to: broker, provenMs: now - end > freshMs ? 0 : end - start });
+    }
+  return silent;
+}
+
+/** One symptom for each broker at this end of the links. */
+function symptomsAt(end: 'from' | 'to', links: readonly SilentLink[], cause: Symptom['cause']): Symptom[] {
+  return Array.from(
+    Map.groupBy(links, (link) => link[end]),
+    ([broker, own]) => ({
+      broker,
+      cause,
+      measuredMs: Math.max(...own.map(({ provenMs }) => provenMs)),
+      usualMs: 0,
+      peers: own.map(({ from, to }) => (end === 'to' ? from : to)).toSorted((a, b) => a - b),
+    }),
+  );
+}
+
+/** The brokers that have lost most of their links, and at least two. If half of all have, the network is to blame. */
+export function linkSymptoms(links: readonly SilentLink[], brokerCount: number): Symptom[] {
+  const cut = links.filter(({ provenMs }) => provenMs >= cutMs / 2);
+  const symptoms = [
+    ...symptomsAt('to', cut, 'unreachable'),
+    ...symptomsAt('from', cut, 'cannot-reach'),
+  ].filter(({ peers }) => peers.length >= Math.max(2, brokerCount / 2));
+  if (2 * new Set(symptoms.map(({ broker }) => broker)).size >= brokerCount) return [];
+  return symptoms.filter(({ measuredMs }) => measuredMs >= cutMs);
+}
+
+/** Each symptom names the broker that gets no answers. */
+export const badLinks = (links: readonly SilentLink[], culprits: readonly BrokerId[]): Symptom[] =>
+  symptomsAt(
+    'from',
+    links.filter(
+      ({ from, to, provenMs }) => provenMs >= badLinkMs && !culprits.includes(from) && !culprits.includes(to),
+    ),
+    'bad-link',
+  );
+
+/** At least half of the links must answer, in each direction. One bad link does not keep a broker demoted. */
+export function linkProbeResult(own: ReceivedReport, reports: readonly ReceivedReport[]): ProbeResult {
+  const others = reports.filter(({ broker }) => broker !== own.broker);
+  const reaches = (from: ReceivedReport, to: ReceivedReport): boolean =>
+    from.links.some(({ broker, silentMs }) => broker === to.broker && silentMs === 0);
+  const linked = others.filter((other) => reaches(own, other) && reaches(other, own));
+  return 2 * linked.length >= others.length ? 'good' : 'unknown';
+}
