@@ -89,3 +89,28 @@ test('a leader that was the only voter resigns when the voters that it has added
     node.tick(node.nextDeadline());
   }
 });
+
+test('a sick voter stands for election only after the others have had their turn', () => {
+  const node = follower();
+  node.health = () => 'sick';
+  node.leaderDied(leader.id, now);
+  node.tick(now);
+  node.tick(monotonicMs(999));
+  assert.equal(node.role, 'unattached');
+  node.tick(monotonicMs(1_000));
+  assert.equal(node.role, 'prospective');
+});
+
+test('a stalled voter keeps its leader, and grants no pre-vote', () => {
+  const node = follower();
+  node.health = () => 'stalled';
+  for (let count = 0; count < 10; count++) {
+    node.tick(node.nextDeadline());
+    assert.equal(node.leaderId, leader.id);
+  }
+  const position = { lastEpoch: leaderEpoch(0), endOffset: offset(0), isPreVote: true };
+  const vote = { candidate: voters[2]!, voter: self, epoch: known.epoch, ...position };
+  assert.equal(node.onVote(vote, now).isGranted, false);
+  node.health = () => 'sick';
+  assert.equal(node.onVote(vote, now).isGranted, true);
+});
