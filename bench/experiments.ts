@@ -33,6 +33,7 @@ import { replacedBroker } from './rows/replaced-broker.ts';
 import { replicated } from './rows/replicated.ts';
 import { restore } from './rows/restore.ts';
 import { shareGroups } from './rows/share.ts';
+import { sickBroker } from './rows/sick-broker.ts';
 import { start } from './rows/start.ts';
 import { tls } from './rows/tls.ts';
 import { volumeRows } from './volumes/rows.ts';
@@ -60,6 +61,7 @@ export const experiments: readonly Experiment[] = [
   catchUp,
   perfTests,
   clusterFailures,
+  sickBroker,
   clusterFootprint,
   brokerCount,
   manyPartitions,

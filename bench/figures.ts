@@ -59,7 +59,7 @@ export function leadOf(result: MeasureResult, peer: string = 'Kafka'): string {
   if (factor === '1') return 'About level';
   if (leader === 'neither') return 'Unclear: Caudal did not win every run';
   const name = leader === 'ours' ? 'Caudal' : peer.replace(/^Apache /, '').split(' ')[0];
-  return `${name}, by a factor of ${factor}`;
+  return quotientOf(result) === 0 ? `${name}` : `${name}, by a factor of ${factor}`;
 }
 
 /** For example "Intel Xeon" for "Intel(R) Xeon(R) Processor @ 2.00GHz". */

@@ -34,7 +34,13 @@ export class Machine {
     return machine;
   }
 
-  async setDisk({ flushMs = 0, isStalled = false }): Promise<void> {
+  async setDisk({
+    flushMs = 0,
+    isStalled = false,
+  }: {
+    flushMs?: number;
+    isStalled?: boolean;
+  }): Promise<void> {
     await this.#device.ask({ flushMs, isStalled }, patienceMs);
   }
 
