@@ -6,7 +6,10 @@ import { test } from 'node:test';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { createTopicsApi } from '../../common/protocol/generated/create-topics.ts';
 import { fetchApi } from '../../common/protocol/generated/fetch.ts';
-import { findCoordinatorApi, findCoordinatorRequest } from '../../common/protocol/generated/find-coordinator.ts';
+import {
+  findCoordinatorApi,
+  findCoordinatorRequest,
+} from '../../common/protocol/generated/find-coordinator.ts';
 import { heartbeatApi, heartbeatRequest } from '../../common/protocol/generated/heartbeat.ts';
 import { metadataApi, metadataRequest } from '../../common/protocol/generated/metadata.ts';
 import { produceApi } from '../../common/protocol/generated/produce.ts';
@@ -38,72 +41,87 @@ const askerOf =
 const createAt = (cluster: ClusterOfThree, id: number, name: string): Promise<unknown> =>
   askerOf(cluster, id)(createTopicsApi, 7, createTopicsOf([name], { partitions: 1, replicationFactor: 1 }));
 
-test('a controller whose voters commit without it resigns, and publishes no record twice', story(async (cluster) => {
-  const { world, machines } = cluster;
-  const id = controllerOf(cluster)!;
-  const offsets: number[] = [];
-  cluster.broker(id).metadata.subscribe(({ lastContainedOffset }) => offsets.push(lastContainedOffset));
-  machines[id - 1]!.device.stall({ freezes: true });
-  const creating = createAt(cluster, id, 'orders');
-  await world.sleep(1_500);
-  assert.notEqual(controllerOf(cluster) ?? id, id);
-  await creating;
-  await world.sleep(10_000);
-  assert.equal(machines[id - 1]!.isFrozen, false);
-  assert.equal(cluster.broker(id).quorum!.leaderId, controllerOf(cluster));
-  machines[id - 1]!.device.cure();
-  await world.sleep(1_000);
-  assert.deepEqual(offsets, [...new Set(offsets)]);
-}));
+test(
+  'a controller whose voters commit without it resigns, and publishes no record twice',
+  story(async (cluster) => {
+    const { world, machines } = cluster;
+    const id = controllerOf(cluster)!;
+    const offsets: number[] = [];
+    cluster.broker(id).metadata.subscribe(({ lastContainedOffset }) => offsets.push(lastContainedOffset));
+    machines[id - 1]!.device.stall({ freezes: true });
+    const creating = createAt(cluster, id, 'orders');
+    await world.sleep(1_500);
+    assert.notEqual(controllerOf(cluster) ?? id, id);
+    await creating;
+    await world.sleep(10_000);
+    assert.equal(machines[id - 1]!.isFrozen, false);
+    assert.equal(cluster.broker(id).quorum!.leaderId, controllerOf(cluster));
+    machines[id - 1]!.device.cure();
+    await world.sleep(1_000);
+    assert.deepEqual(offsets, [...new Set(offsets)]);
+  }),
+);
 
-for (const [slowIds, stays] of [[[1], false], [[1, 2, 3], true]] as const)
-  test(`the controller ${stays ? 'stays' : 'resigns'} after three syncs if ${slowIds.length} of 3 disks are slow`, story(async (cluster) => {
+for (const [slowIds, stays] of [
+  [[1], false],
+  [[1, 2, 3], true],
+] as const)
+  test(
+    `the controller ${stays ? 'stays' : 'resigns'} after three syncs if ${slowIds.length} of 3 disks are slow`,
+    story(async (cluster) => {
+      assert.equal(controllerOf(cluster), 1);
+      for (const id of slowIds) cluster.machines[id - 1]!.device.flushMs = 300;
+      for (const name of ['a', 'b', 'c']) await createAt(cluster, 1, name);
+      assert.equal(controllerOf(cluster) === 1, stays);
+    }),
+  );
+
+test(
+  'a controller does not resign if the others are no majority',
+  story(async (cluster) => {
+    cluster.kill(3);
+    await cluster.world.sleep(2_000);
+    assert.equal(cluster.broker(1).quorum!.resign(), false);
     assert.equal(controllerOf(cluster), 1);
-    for (const id of slowIds) cluster.machines[id - 1]!.device.flushMs = 300;
-    for (const name of ['a', 'b', 'c']) await createAt(cluster, 1, name);
-    assert.equal(controllerOf(cluster) === 1, stays);
-  }));
+  }),
+);
 
-test('a controller does not resign if the others are no majority', story(async (cluster) => {
-  cluster.kill(3);
-  await cluster.world.sleep(2_000);
-  assert.equal(cluster.broker(1).quorum!.resign(), false);
-  assert.equal(controllerOf(cluster), 1);
-}));
-
-test('a stalled broker sends producers, consumers and groups to its successor, and returns', story(async (cluster) => {
-  const find = findCoordinatorRequest({ key: 'group' });
-  const { nodeId: id } = await askerOf(cluster, 1)(findCoordinatorApi, 3, find);
-  const ask = askerOf(cluster, id);
-  const other = (id % 3) + 1;
-  const machine = cluster.machines[id - 1]!;
-  await cluster.create('orders', [id, other, (other % 3) + 1]);
-  await cluster.client.produce('orders', ['first']);
-  await cluster.world.sleep(1_000);
-  machine.device.stall();
-  const batch = batchOf([record('second', { timestamp: machine.clock.wall() })]);
-  const produce = async (): Promise<readonly number[]> => {
-    const { responses } = await ask(produceApi, 12, produceOf('orders', batch));
-    const { errorCode: code, currentLeader } = responses[0]!.partitionResponses[0]!;
-    return [code, currentLeader.leaderId];
-  };
-  const waiting = produce();
-  await cluster.world.sleep(500);
-  machine.device.stall({ freezes: true });
-  assert.equal((await waiting)[0], errorCode.NOT_LEADER_OR_FOLLOWER);
-  await cluster.world.sleep(500);
-  assert.equal(cluster.partition('orders', id).leader, id);
-  assert.deepEqual(await produce(), [errorCode.NOT_LEADER_OR_FOLLOWER, other]);
-  const { responses } = await ask(fetchApi, 12, fetchOf('orders'));
-  assert.equal(responses[0]!.partitions[0]!.errorCode, errorCode.NOT_LEADER_OR_FOLLOWER);
-  const { topics } = await ask(metadataApi, 12, metadataRequest({ topics: null }));
-  assert.equal(topics.find(({ name }) => name === 'orders')!.partitions[0]!.leaderId, other);
-  const heartbeat = await ask(heartbeatApi, 4, heartbeatRequest({ groupId: 'group' }));
-  assert.equal(heartbeat.errorCode, errorCode.NOT_COORDINATOR);
-  // A checkpoint becomes due in this time.
-  await cluster.world.sleep(70_000);
-  const { nodeId } = await ask(findCoordinatorApi, 3, find);
-  assert.equal(nodeId, cluster.partition('__consumer_offsets', other).leader);
-  machine.device.cure();
-  await cluster.until(() => cluster.isInSync('orders'));
-}));
+test(
+  'a stalled broker sends producers, consumers and groups to its successor, and returns',
+  story(async (cluster) => {
+    const find = findCoordinatorRequest({ key: 'group' });
+    const { nodeId: id } = await askerOf(cluster, 1)(findCoordinatorApi, 3, find);
+    const ask = askerOf(cluster, id);
+    const other = (id % 3) + 1;
+    const machine = cluster.machines[id - 1]!;
+    await cluster.create('orders', [id, other, (other % 3) + 1]);
+    await cluster.client.produce('orders', ['first']);
+    await cluster.world.sleep(1_000);
+    machine.device.stall();
+    const batch = batchOf([record('second', { timestamp: machine.clock.wall() })]);
+    const produce = async (): Promise<readonly number[]> => {
+      const { responses } = await ask(produceApi, 12, produceOf('orders', batch));
+      const { errorCode: code, currentLeader } = responses[0]!.partitionResponses[0]!;
+      return [code, currentLeader.leaderId];
+    };
+    const waiting = produce();
+    await cluster.world.sleep(500);
+    machine.device.stall({ freezes: true });
+    assert.equal((await waiting)[0], errorCode.NOT_LEADER_OR_FOLLOWER);
+    await cluster.world.sleep(500);
+    assert.equal(cluster.partition('orders', id).leader, id);
+    assert.deepEqual(await produce(), [errorCode.NOT_LEADER_OR_FOLLOWER, other]);
+    const { responses } = await ask(fetchApi, 12, fetchOf('orders'));
+    assert.equal(responses[0]!.partitions[0]!.errorCode, errorCode.NOT_LEADER_OR_FOLLOWER);
+    const { topics } = await ask(metadataApi, 12, metadataRequest({ topics: null }));
+    assert.equal(topics.find(({ name }) => name === 'orders')!.partitions[0]!.leaderId, other);
+    const heartbeat = await ask(heartbeatApi, 4, heartbeatRequest({ groupId: 'group' }));
+    assert.equal(heartbeat.errorCode, errorCode.NOT_COORDINATOR);
+    // A checkpoint becomes due in this time.
+    await cluster.world.sleep(70_000);
+    const { nodeId } = await ask(findCoordinatorApi, 3, find);
+    assert.equal(nodeId, cluster.partition('__consumer_offsets', other).leader);
+    machine.device.cure();
+    await cluster.until(() => cluster.isInSync('orders'));
+  }),
+);
