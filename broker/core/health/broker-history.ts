@@ -54,9 +54,12 @@ export const isRecovering = ({ goodSince = Infinity }: BrokerHistory, now: numbe
 
 function confirmed(symptom: Symptom, suspectedMs: number): Symptom | undefined {
   if (!isOfDisk(symptom.cause)) return symptom;
-  if (symptom.cause === 'stalled-disk' && symptom.measuredMs >= stalledMs)
-    return suspectedMs >= stallConfirmationMs ? symptom : undefined;
-  return suspectedMs >= slowConfirmationMs ? { ...symptom, cause: 'slow-disk' } : undefined;
+  // The duration names the cause, whether the sync is pending or has ended. So it does not change with each sync.
+  const cause = symptom.measuredMs >= stalledMs ? 'stalled-disk' : 'slow-disk';
+  const isStalledNow = cause === 'stalled-disk' && symptom.cause === cause;
+  return suspectedMs >= (isStalledNow ? stallConfirmationMs : slowConfirmationMs)
+    ? { ...symptom, cause }
+    : undefined;
 }
 
 export function nextHistory(before: BrokerHistory, observation: BrokerObservation): BrokerHistory {

@@ -49,9 +49,10 @@ export function diskSymptom(
   const shared = { broker, usualMs: usualMsOf(others), peers: [] };
   const hasOvertaken = ({ syncedAt, syncMs }: OtherDisk): boolean =>
     syncedAt >= at - disk.pendingMs + sharedStallMs && isSlower(disk.pendingMs, syncMs);
-  if (disk.pendingMs >= lateMs && areMost(hasOvertaken))
+  const isLate = disk.pendingMs >= lateMs;
+  if (isLate && disk.pendingMs > disk.syncMs && areMost(hasOvertaken))
     return { ...shared, cause: 'stalled-disk', measuredMs: disk.pendingMs };
-  if (disk.idleMs <= freshMs && areMost(({ syncMs }) => isSlower(disk.syncMs, syncMs)))
+  if ((isLate || disk.idleMs <= freshMs) && areMost(({ syncMs }) => isSlower(disk.syncMs, syncMs)))
     return { ...shared, cause: 'slow-disk', measuredMs: disk.syncMs };
   return undefined;
 }

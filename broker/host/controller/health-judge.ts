@@ -63,6 +63,10 @@ export class HealthJudge {
   }
 
   demotionOf(id: BrokerId): DemotionReason | undefined {
+    const { nodeId, metadata } = this.#options;
+    // This node could not resign. Its own record would never be committed, and all heartbeats would wait for it.
+    if (id === nodeId && this.isStalled(id) && metadata.image().brokers.get(id)?.isDemoted !== true)
+      return undefined;
     return this.#judgement.histories.get(id)?.demotion;
   }
 

@@ -54,9 +54,12 @@ export class HealthReporter {
 
   /** True if other brokers have taken leaderships that the metadata of this broker still shows. */
   get missesDemotion(): boolean {
-    if (!this.#isBehindDemotion) return false;
+    return this.#isBehindDemotion && !this.#seesDemotion;
+  }
+
+  get #seesDemotion(): boolean {
     const { metadata, brokerId } = this.#options;
-    return metadata.image().brokers.get(brokerId)?.isDemoted !== true;
+    return metadata.image().brokers.get(brokerId)?.isDemoted === true;
   }
 
   reportField(): UnknownTag {
@@ -83,7 +86,8 @@ export class HealthReporter {
     this.#logChanges(verdict.findings);
     this.#findings = verdict.findings;
     health.accept(verdict);
-    this.#isBehindDemotion = health.ownDemotion !== undefined || (this.missesDemotion && !isCaughtUp);
+    const wasDemoted = health.ownDemotion !== undefined || (this.#isBehindDemotion && !isCaughtUp);
+    this.#isBehindDemotion = wasDemoted && !this.#seesDemotion;
     if (verdict.probedBrokers.length > 0) this.#probe();
   }
 
