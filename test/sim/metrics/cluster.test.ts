@@ -6,6 +6,9 @@ import { test } from 'node:test';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { observeCluster } from '../../../broker/observe/cluster-gauges.ts';
 import { observePartitions } from '../../../broker/observe/partition-gauges.ts';
+import { emptyVerdict } from '../../../broker/core/health/health-verdict.ts';
+import { NodeHealth } from '../../../broker/host/node-health.ts';
+import { brokerId } from '../../../common/base/brand.ts';
 import { clusterMetrics } from '../../../broker/observe/tables/cluster-metrics.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { seedOfRun } from '../../support/seed.ts';
@@ -15,12 +18,14 @@ const partitions = 6;
 
 class Scraper {
   readonly #registry = new MetricRegistry(1000);
+  readonly health: NodeHealth;
 
   constructor(cluster: ClusterOfThree, id: number) {
     const broker = cluster.broker(id);
     const { clock } = cluster.machines[id - 1]!;
+    this.health = new NodeHealth(brokerId(id));
     observePartitions(broker, this.#registry);
-    observeCluster(broker, broker.quorum!, { registry: this.#registry, clock });
+    observeCluster(broker, broker.quorum!, { registry: this.#registry, clock, health: this.health });
   }
 
   get text(): string {
@@ -44,6 +49,17 @@ test('metrics tell which broker is missing, who leads the quorum, and that all i
       of.reduce((total, scraper) => total + (scraper.value(series) ?? 0), 0);
     const [any] = scrapers as [Scraper];
     for (const { name } of clusterMetrics) assert.match(any.text, new RegExp(`^# HELP ${name} `, 'm'));
+    const slow = { cause: 'slow-disk', forMs: 0, measuredMs: 300, usualMs: 2, peers: [] } as const;
+    const findings = [
+      { ...slow, broker: brokerId(2), outcome: 'demoted' },
+      { ...slow, broker: brokerId(3), outcome: 'other-demoted' },
+    ] as const;
+    any.health.accept({ ...emptyVerdict, findings });
+    assert.deepEqual(any.text.match(/^caudal_broker_(?:sick|demoted).*/gm), [
+      'caudal_broker_sick{sick_broker="2",cause="slow-disk"} 1',
+      'caudal_broker_sick{sick_broker="3",cause="slow-disk"} 1',
+      'caudal_broker_demoted{sick_broker="2"} 1',
+    ]);
     assert.equal(sum('server_raftmetrics_number_of_voters'), 9);
     assert.equal(sum('controller_kafkacontroller_activecontrollercount'), 1);
     assert.equal(sum('server_raftmetrics_current_state{current_state="leader"}'), 1);
