@@ -5,7 +5,7 @@ import type { BrokerId, MonotonicMs } from '../../../common/base/brand.ts';
 import type { BrokersImage } from '../metadata/brokers.ts';
 
 /** A follower must keep up for this time before it returns: after its first drop, its second one, and so on. */
-const returnWaitsMs = [1_000, 4_000, 16_000, 60_000];
+const returnWaitsMs = [1_000, 15_000, 60_000];
 /** The drops of a follower are forgotten when it has been back for this time. */
 const memoryMs = 120_000;
 
@@ -16,6 +16,8 @@ interface DropHistory {
   lateAt: MonotonicMs;
   /** Infinity until the follower is back in one ISR. */
   returnedAt: number;
+  /** Writes were held without this follower too, so it has returned early. */
+  wasFutile?: boolean;
 }
 
 export class DroppedFollowers {
@@ -44,6 +46,15 @@ export class DroppedFollowers {
   onReturned(id: BrokerId, now: MonotonicMs): void {
     const history = this.#historyOf(id, now);
     if (history !== undefined) history.returnedAt = Math.min(history.returnedAt, now);
+  }
+
+  onFutileDrop(id: BrokerId, now: MonotonicMs): void {
+    const history = this.#historyOf(id, now);
+    if (history !== undefined) history.wasFutile = true;
+  }
+
+  wasDropFutile(id: BrokerId, now: MonotonicMs): boolean {
+    return this.#historyOf(id, now)?.wasFutile === true;
   }
 
   /** A single drop may have been a pause of the process. So its suspicion ends with the return. */

@@ -5,6 +5,7 @@
 
 import type { BrokerId, MonotonicMs } from '../../../common/base/brand.ts';
 import type { PartitionImage } from '../metadata/partition-image.ts';
+import type { DroppedFollowers } from './dropped-followers.ts';
 import type { FollowerProgress } from './follower-progress.ts';
 
 export const heldCheckMs = 250;
@@ -34,8 +35,7 @@ export function replicaOffsetsOf(
 export interface DropLimits {
   readonly now: MonotonicMs;
   readonly heldMsMax: number;
-  /** True for a broker that was dropped lately. */
-  readonly isSuspected: (id: BrokerId) => boolean;
+  readonly dropped: DroppedFollowers;
 }
 
 /** The limit for a suspected follower. A dropped follower must stay below it to return. */
@@ -94,11 +94,12 @@ export class HeldWrites {
   /** True if the follower has been behind for too long. */
   isLate(follower: FollowerProgress, limits: DropLimits): boolean {
     if (!this.isBehind(follower)) return false;
-    const { heldMsMax, isSuspected } = limits;
+    const { now, heldMsMax, dropped } = limits;
     const delayMs = this.delayMs(follower);
-    // All followers lag, so the cause may be the leader. The controller gets time to elect another one.
-    if (this.commonDelayMs >= heldMsMax / 2) return delayMs >= 3 * heldMsMax;
-    if (!isSuspected(follower.id)) return delayMs >= heldMsMax;
+    // If all followers lag, at once or in turns, the cause may be the leader. The controller gets time to act.
+    if (this.commonDelayMs >= heldMsMax / 2 || dropped.wasDropFutile(follower.id, now))
+      return delayMs >= 3 * heldMsMax;
+    if (!dropped.isSuspected(follower.id, now)) return delayMs >= heldMsMax;
     return isSilent(follower, limits) || delayMs >= shortLimitMs(heldMsMax);
   }
 

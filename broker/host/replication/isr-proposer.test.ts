@@ -207,3 +207,16 @@ test('a dropped follower must keep up before it returns, unless the partition ne
   fixture.leader.onImage({ ...ledByOne(5, [1, 2, 3], [1]), partitionEpoch: 2 });
   assert.deepEqual(fixture.leader.isr.proposed, [1, 3]);
 });
+
+test('a dropped follower returns early if the other one holds up writes too, and then has more time', async () => {
+  const fixture = new Fixture([1, 2, 3], [answerOf({ isr: [1, 2] })], 2);
+  await fixture.writeFor(3_000, { 2: 0 });
+  await fixture.writeFor(2_500, {});
+  await fixture.writeFor(100, { 3: 0 });
+  assert.deepEqual(fixture.leader.isr.proposed, [1, 2, 3]);
+  fixture.leader.onImage({ ...ledByOne(5, [1, 2, 3]), partitionEpoch: 2 });
+  await fixture.writeFor(4_000, { 2: 0 });
+  assert.equal(fixture.leader.isr.proposed, undefined);
+  await fixture.writeFor(3_000, { 2: 0 });
+  assert.deepEqual(fixture.leader.isr.proposed, [1, 2]);
+});

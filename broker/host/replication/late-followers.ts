@@ -3,7 +3,6 @@
 //
 // A drop is an ordinary proposal: the high watermark waits for the follower until the controller has committed it.
 
-import type { BrokerId } from '../../../common/base/brand.ts';
 import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Logger } from '../../../common/port/logger.ts';
@@ -54,7 +53,12 @@ export class LateFollowers implements FollowerWatch {
     const now = ports.clock.monotonic();
     follower.keepsUpSince ??= now;
     const mustWait = this.#dropped.waitMs(follower.id, follower.keepsUpSince, now) > 0;
-    if (mustWait && config().caudalHealthEnable && !this.#needsFollower(leader)) return false;
+    const { members, membersMin } = leader.replicaOffsets;
+    if (mustWait && config().caudalHealthEnable && members.length >= membersMin) {
+      if ((this.#watched.get(leader)?.commonDelayMs ?? 0) < this.#heldMsMax) return false;
+      // One of the last members holds up writes too. This follower can take its place.
+      this.#dropped.onFutileDrop(follower.id, now);
+    }
     follower.keepsUpSince = undefined;
     this.#dropped.onReturned(follower.id, now);
     return true;
@@ -64,19 +68,11 @@ export class LateFollowers implements FollowerWatch {
     this.#dropped.forgetAbsent(this.#options.brokers());
   }
 
-  /** True if too few followers are in sync, or if one of the last ones holds up writes too. */
-  #needsFollower(leader: PartitionLeader): boolean {
-    const { members, membersMin } = leader.replicaOffsets;
-    const delayMs = this.#watched.get(leader)?.commonDelayMs ?? 0;
-    return members.length < membersMin || delayMs >= this.#heldMsMax / 2;
-  }
-
   #checkAll(): number {
     const { ports, config } = this.#options;
     if (!config().caudalHealthEnable) this.#watched.clear();
     const now = ports.clock.monotonic();
-    const isSuspected = (id: BrokerId): boolean => this.#dropped.isSuspected(id, now);
-    const limits = { now, heldMsMax: this.#heldMsMax, isSuspected };
+    const limits = { now, heldMsMax: this.#heldMsMax, dropped: this.#dropped };
     for (const [leader, held] of this.#watched)
       if (leader.hasEnded || !this.#check(leader, held, limits)) this.#watched.delete(leader);
     return this.#watched.size === 0 ? Infinity : heldCheckMs;
