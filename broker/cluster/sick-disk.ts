@@ -33,6 +33,8 @@ export class SickDisk {
 
   constructor({ clock, disk }: Pick<BrokerPorts, 'clock' | 'disk'>, tasks: Tasks) {
     this.watch = new DiskWatch(clock, tasks.child('disk watch'));
+    // A start has no clients to send away, and does not know the dynamic settings yet.
+    this.watch.isEnabled = () => false;
     this.disk = new WatchedDisk(disk, this.watch);
   }
 

@@ -14,6 +14,7 @@ export class DiskProbe {
   readonly #watch: DiskWatch;
   readonly #path: string;
   #block: Uint8Array | undefined;
+  #isRunning = false;
 
   /** `disk` must report its calls to `watch`. */
   constructor(disk: Disk, watch: DiskWatch, directory: string) {
@@ -23,8 +24,9 @@ export class DiskProbe {
   }
 
   async run(): Promise<void> {
-    if (this.#watch.pendingCalls > 0 || this.#watch.report().idleMs < freshMs) return;
+    if (this.#isRunning || this.#watch.isOverdue || this.#watch.report().idleMs < freshMs) return;
     const disk = this.#disk;
+    this.#isRunning = true;
     try {
       const file =
         this.#block === undefined
@@ -37,5 +39,6 @@ export class DiskProbe {
       if (!(error instanceof DiskError)) throw error;
       this.#block = undefined;
     }
+    this.#isRunning = false;
   }
 }
