@@ -6,7 +6,7 @@
 import { hash } from 'node:crypto';
 
 import { userPrincipal } from '../../common/base/principal.ts';
-import { misreadAsIso } from '../../common/base/text-decoding.ts';
+import { misreadAsIso } from '../../common/base/text/text-decoding.ts';
 import { readTextFile } from '../../common/os/text-file.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import type { AdminCaller } from './callers.ts';

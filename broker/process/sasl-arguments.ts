@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { nodeCryptography } from '../../common/os/cryptography.ts';
-import { decodeText } from '../../common/base/text-decoding.ts';
+import { decodeText } from '../../common/base/text/text-decoding.ts';
 import { isEntryFor, jaasLine, jaasSections } from '../../common/peer/sasl/jaas.ts';
 import { saslMechanisms, SaslSettingsError } from '../../common/peer/sasl/mechanisms.ts';
 import { saltPassword } from '../../common/peer/sasl/scram.ts';

@@ -4,7 +4,7 @@
 import { hostname } from 'node:os';
 import { isAbsolute, resolve } from 'node:path';
 
-import { misreadAsIso } from '../../common/base/text-decoding.ts';
+import { misreadAsIso } from '../../common/base/text/text-decoding.ts';
 import {
   ConfigError,
   type ConfigInput,

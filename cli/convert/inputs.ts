@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { getSystemErrorMap } from 'node:util';
 
-import { decodeText } from '../../common/base/text-decoding.ts';
+import { decodeText } from '../../common/base/text/text-decoding.ts';
 import { readTextFile } from '../../common/os/text-file.ts';
 import { CommandError, oneLine, UsageError } from '../terminal/failure.ts';
 

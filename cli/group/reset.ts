@@ -2,7 +2,7 @@
 import { buffer } from 'node:stream/consumers';
 
 import { printable } from '../../common/base/printable.ts';
-import { decodeText } from '../../common/base/text-decoding.ts';
+import { decodeText } from '../../common/base/text/text-decoding.ts';
 import { readTextFile } from '../../common/os/text-file.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';

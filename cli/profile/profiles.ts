@@ -5,7 +5,7 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 import type { SecuritySettings } from '../../common/base/security-protocol.ts';
-import { decodeText } from '../../common/base/text-decoding.ts';
+import { decodeText } from '../../common/base/text/text-decoding.ts';
 import { CommandError } from '../terminal/failure.ts';
 import { configFolder } from './config-folder.ts';
 

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 
-import { decodeText } from '../../common/base/text-decoding.ts';
+import { decodeText } from '../../common/base/text/text-decoding.ts';
 import { readPasswordFile } from '../../common/os/text-file.ts';
 import { CommandError, UsageError } from '../terminal/failure.ts';
 

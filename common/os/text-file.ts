@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 
-import { decodeText } from '../base/text-decoding.ts';
+import { decodeText } from '../base/text/text-decoding.ts';
 
 /** Throws the error of the system, with the path in its message. */
 export function readTextFile(path: string): string {

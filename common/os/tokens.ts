@@ -21,7 +21,7 @@ import {
   type Tokens,
   type VerifiedToken,
 } from '../port/tokens.ts';
-import { decodeText } from '../base/text-decoding.ts';
+import { decodeText } from '../base/text/text-decoding.ts';
 import { TlsContexts } from './tls/contexts.ts';
 import { type HttpAnswer, type HttpCall, httpsRequest } from './tls/https-request.ts';
 import { avoidCertificateCrash } from './tls/peer-certificate.ts';

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { delimiter, dirname } from 'node:path';
 import { KubeConfig, type User } from '@kubernetes/client-node';
-import { decodeText } from '../../common/base/text-decoding.ts';
+import { decodeText } from '../../common/base/text/text-decoding.ts';
 import { ExecPlugin, type PluginBounds, type PluginCommand } from './exec-plugin.ts';
 import { type AccessSource, type Credentials, KubeAccess, KubeConfigError } from './kube-access.ts';
 import { namespaceOfPod } from './service-account.ts';

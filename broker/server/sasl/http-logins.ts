@@ -4,7 +4,7 @@
 // remembered as a keyed hash, together with the credential that it has matched. It counts only while the user still has that credential.
 
 import { principalText, userPrincipal } from '../../../common/base/principal.ts';
-import { misreadAsIso } from '../../../common/base/text-decoding.ts';
+import { misreadAsIso } from '../../../common/base/text/text-decoding.ts';
 import { saltPassword } from '../../../common/peer/sasl/scram.ts';
 import { base64Of, bytesOfBase64, textOf, utf8Of } from '../../../common/peer/sasl/text.ts';
 import type { Cryptography } from '../../../common/port/cryptography.ts';

@@ -1,7 +1,7 @@
 // Builds the mechanisms of a SASL listener from its settings, once at the start. A setting that would let nobody or everybody in
 // ends the start.
 
-import { misreadAsIso } from '../../../common/base/text-decoding.ts';
+import { misreadAsIso } from '../../../common/base/text/text-decoding.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { effectiveBrokerConfig, noConfigLayers } from '../../core/config/effective-config.ts';
 import type { KeyedRecords } from '../../core/metadata/keyed-records.ts';

@@ -1,7 +1,7 @@
 // PLAIN (RFC 4616), with the users in the JAAS line of the listener. An unknown user causes the same work as a wrong password.
 // A Java client that reads its login from a file of Windows-1252 misreads `€` and `š`. So both readings count as the same.
 
-import { misreadAsIso } from '../../../common/base/text-decoding.ts';
+import { misreadAsIso } from '../../../common/base/text/text-decoding.ts';
 import { utf8Of } from '../../../common/peer/sasl/text.ts';
 import type { Cryptography } from '../../../common/port/cryptography.ts';
 import { type Exchange, otherIdentity, refused, wrongCredentials } from './exchange.ts';

@@ -10,7 +10,7 @@ import { buffer } from 'node:stream/consumers';
 
 import type { SourceUsers } from '../../../broker/offline/kafka-users.ts';
 import { printable } from '../../../common/base/printable.ts';
-import { decodeText } from '../../../common/base/text-decoding.ts';
+import { decodeText } from '../../../common/base/text/text-decoding.ts';
 import { readTextFile } from '../../../common/os/text-file.ts';
 import { importScramCredentialsApi } from '../../../common/protocol/generated/import-scram-credentials.ts';
 import { alterQuotas, describeQuotas, type QuotaOwner } from '../../../client/admin/quotas.ts';

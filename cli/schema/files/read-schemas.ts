@@ -9,7 +9,7 @@ import { realpathSync } from 'node:fs';
 import { basename, dirname, extname, relative, resolve, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 
-import { decodeText } from '../../../common/base/text-decoding.ts';
+import { decodeText } from '../../../common/base/text/text-decoding.ts';
 import type { SchemaType } from '../../../common/port/schema-checks.ts';
 import { isBuiltInImport } from '../../../common/schemas/protobuf/built-in.ts';
 import { CommandError, UsageError } from '../../terminal/failure.ts';

@@ -5,7 +5,7 @@ import type { KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { SecuritySettings } from '../../base/security-protocol.ts';
 import { TlsError } from '../../port/network.ts';
-import { decodeText } from '../../base/text-decoding.ts';
+import { decodeText } from '../../base/text/text-decoding.ts';
 import { isJks, readJks } from './jks.ts';
 import { isSignedBy } from './namesakes.ts';
 import { OutdatedCipherError } from './outdated-ciphers.ts';

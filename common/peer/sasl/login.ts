@@ -1,6 +1,6 @@
 // The client side of the SASL mechanisms, from Kafka's settings.
 
-import { misreadAsIso } from '../../base/text-decoding.ts';
+import { misreadAsIso } from '../../base/text/text-decoding.ts';
 import type { Cryptography } from '../../port/cryptography.ts';
 import { TokenError } from '../../port/tokens.ts';
 import {

@@ -34,7 +34,8 @@ class Watch {
       for (const { isDemoted, message } of await problemsOf(this.#cluster, steady[0]!))
         if (isDemoted) this.alarms.add(`${label}: ${message}`);
       for (const { partition, isr, leaderEpoch } of await this.#cluster.placements(steady[0]!)) {
-        if (steady.some((id) => !isr.includes(id))) this.alarms.add(`${label}: an in-sync set is ${isr.join()}`);
+        if (steady.some((id) => !isr.includes(id)))
+          this.alarms.add(`${label}: an in-sync set is ${isr.join()}`);
         if (restartedId === undefined && leaderEpoch !== first[partition]!.leaderEpoch)
           this.alarms.add(`${label}: a leadership has moved`);
       }
@@ -47,7 +48,9 @@ async function round(cluster: SickCluster, watch: Watch, restartedId: number): P
   await watch.during('all disks are slow', 12 * phaseMs);
   await cluster.heal();
 
-  const spinners = Array.from({ length: 2 * availableParallelism() }, () => adopt(spawn('sh', ['-c', 'while :; do :; done'])));
+  const spinners = Array.from({ length: 2 * availableParallelism() }, () =>
+    adopt(spawn('sh', ['-c', 'while :; do :; done'])),
+  );
   await watch.during('the cores are busy', phaseMs).finally(() => spinners.map((one) => one.kill()));
 
   const hot = await TimedWriter.start(cluster.bootstrap, hotLoad);
@@ -64,7 +67,10 @@ async function round(cluster: SickCluster, watch: Watch, restartedId: number): P
   await watch.during('all is quiet', phaseMs);
 }
 
-test('no broker is demoted, and nothing flaps', { skip: await skipWithoutSickMachines(), timeout: lengthMs + 1_800_000 }, async (t) => {
+test('no broker is demoted, and nothing flaps', {
+  skip: await skipWithoutSickMachines(),
+  timeout: lengthMs + 1_800_000,
+}, async (t) => {
   const cluster = await SickCluster.start();
   t.after(() => cluster.remove());
   await cluster.createTopic(hotLoad, brokerIds.length, hotConfigs);

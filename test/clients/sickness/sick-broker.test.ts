@@ -16,14 +16,19 @@ const polling = { pauseMs: 500 };
 describe('one sick broker of three', { skip: await skipWithoutSickMachines() }, () => {
   let cluster: SickCluster;
   // Kafka's rule for lagging followers must not be the cure.
-  before(async () => (cluster = await SickCluster.start({ settings: { 'replica.lag.time.max.ms': '3600000' } })));
+  before(
+    async () => (cluster = await SickCluster.start({ settings: { 'replica.lag.time.max.ms': '3600000' } })),
+  );
   after(() => cluster?.remove());
   afterEach(() => cluster.heal());
 
   const untilNamed = (id: number, cause: string): Promise<void> =>
     untilPasses(async () => {
       const problems = await problemsOf(cluster, cluster.others(id)[1]!);
-      assert.deepEqual(problems.map((one) => [one.broker, one.cause]), [[id, cause]]);
+      assert.deepEqual(
+        problems.map((one) => [one.broker, one.cause]),
+        [[id, cause]],
+      );
     }, polling);
 
   async function recover(): Promise<void> {
@@ -49,15 +54,21 @@ describe('one sick broker of three', { skip: await skipWithoutSickMachines() }, 
   testDemotion('has a slow disk', sicknesses.slowDisk, 'slow-disk');
   testDemotion('has a stalled disk', sicknesses.stalledDisk, 'stalled-disk');
   testDemotion('is not reached by its followers', sicknesses.unreachable, 'unreachable');
-  if (isLongForm) testDemotion('is not reached after a restart', sicknesses.unreachableAfterRestart, 'unreachable');
+  if (isLongForm)
+    testDemotion('is not reached after a restart', sicknesses.unreachableAfterRestart, 'unreachable');
 
-  for (const name of isLongForm ? (['badLink', 'lossyLinks', 'narrowLinks'] as const) : (['badLink'] as const))
+  for (const name of isLongForm
+    ? (['badLink', 'lossyLinks', 'narrowLinks'] as const)
+    : (['badLink'] as const))
     test(`${name}: writes stop waiting for some replica, and go on`, async () => {
       const id = await cluster.controllerId();
       await sicknesses[name](cluster, id);
       await untilPasses(async () => {
         const partitions = await cluster.placements(cluster.others(id)[1]!);
-        assert.ok(partitions.some(({ isr }) => isr.length === 2), JSON.stringify(partitions));
+        assert.ok(
+          partitions.some(({ isr }) => isr.length === 2),
+          JSON.stringify(partitions),
+        );
       }, polling);
       await cluster.writer.untilAllProgress();
       await recover();

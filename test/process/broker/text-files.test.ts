@@ -19,7 +19,7 @@ import { loadSettings } from '../../../broker/process/settings.ts';
 import { brokerArguments } from '../../../cli/commands/broker.ts';
 import { readCommandConfig } from '../../../cli/profile/command-config.ts';
 import { readProfiles } from '../../../cli/profile/profiles.ts';
-import { decodeText, misreadAsIso } from '../../../common/base/text-decoding.ts';
+import { decodeText, misreadAsIso } from '../../../common/base/text/text-decoding.ts';
 import { accessByKubeConfig } from '../../../operator/os/kube-config.ts';
 import { Authority } from '../../support/certificates.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';

@@ -3,7 +3,7 @@
 
 import { SettingsError } from '../../../../client/errors.ts';
 import { securePorts } from '../../../../client/secure-ports.ts';
-import { decodeText } from '../../../../common/base/text-decoding.ts';
+import { decodeText } from '../../../../common/base/text/text-decoding.ts';
 import { usesIam } from '../../../../common/peer/sasl/msk-iam.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import type { Network } from '../../../../common/port/network.ts';
