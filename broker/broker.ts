@@ -64,6 +64,7 @@ import { type TransactionsPart, transactionsPart } from './parts/transactions.ts
 import { undeletePart } from './parts/undelete.ts';
 import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
 import { removeShortened } from './host/membership/shortened-note.ts';
+import type { NodeHealth } from './host/node-health.ts';
 
 /** A stop waits this long for tasks that still run. Their connections are closed by then, so they should end at once. */
 const lastTasksMs = 5_000;
@@ -207,6 +208,10 @@ export class Broker {
   /** Undefined if this broker is a cluster of its own. */
   get quorum(): QuorumMetadata | undefined {
     return this.#context.node?.quorum;
+  }
+
+  get health(): NodeHealth | undefined {
+    return this.#context.node?.health;
   }
 
   /**

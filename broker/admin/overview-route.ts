@@ -5,11 +5,13 @@ import { Type } from 'typebox';
 
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import { sendProblem, unavailableResponse } from '../../common/http/problem.ts';
+import { brokerProblemsSchema } from './broker-problem-schema.ts';
 
 const brokerSchema = Type.Object({
   id: Type.Integer(),
   state: Type.Union([Type.Literal('active'), Type.Literal('shutting-down'), Type.Literal('fenced')], {
-    description: 'shutting-down: it is stopping, or cannot write to its disk. fenced: it is away.',
+    description:
+      'shutting-down: it is stopping, is demoted, or cannot write to its disk. fenced: it is away.',
   }),
   absence: Type.String({ description: 'Why it is away, if it is: the value of its setting broker.absence.' }),
   rack: Type.Union([Type.String(), Type.Null()]),
@@ -55,6 +57,7 @@ const routeSchema = {
           description: 'The first 20 topics with a single replica.',
         }),
         brokers: Type.Array(brokerSchema),
+        brokerProblems: Type.Optional(brokerProblemsSchema),
         stoppingLosses: Type.Optional(
           Type.Array(stoppingLossSchema, {
             description: 'Each rack and machine whose loss would stop writes. Avoidable ones come first.',

@@ -7,17 +7,20 @@ import { type Static, Type } from 'typebox';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import type { SafetyView } from '../../common/admin-api/safety-view.ts';
 import { sendProblem, unavailableResponse } from '../../common/http/problem.ts';
+import { brokerProblemsSchema } from './broker-problem-schema.ts';
 
 const problemsSchema = Type.Array(
   Type.Object({
     kind: Type.String({
       description:
-        'offline-partitions: no replica with all records would run. under-min-isr: writes with acks=all would fail. under-replicated: a replica is not in sync. quorum-majority: too few voters of the metadata quorum would run. missing-voters: voters do not run. no-quorum-leader: the metadata of this broker may be outdated. unknown-broker: no such node.',
+        'offline-partitions: no replica with all records would run. under-min-isr: writes with acks=all would fail. under-replicated: a replica is not in sync. quorum-majority: too few voters of the metadata quorum would run. missing-voters: voters do not run, or are demoted. no-quorum-leader: the metadata of this broker may be outdated. unknown-broker: no such node.',
     }),
     count: Type.Integer({ description: 'Number of partitions or nodes.' }),
     names: Type.Array(Type.String(), { description: 'The first 20 of them.' }),
   }),
 );
+
+const commonFields = { problems: problemsSchema, brokerProblems: brokerProblemsSchema };
 
 const stopQuerySchema = Type.Object({
   broker: Type.String({
@@ -34,9 +37,9 @@ const stopSchema = {
   querystring: stopQuerySchema,
   response: {
     200: {
-      ...Type.Object({ safe: Type.Boolean(), waitHelps: Type.Boolean(), problems: problemsSchema }),
+      ...Type.Object({ safe: Type.Boolean(), waitHelps: Type.Boolean(), ...commonFields }),
       description:
-        'safe: nothing else would become unavailable. waitHelps: the stop would do less harm later, when all brokers run and all replicas are in sync.',
+        'safe: nothing else would become unavailable. A sick broker counts as stopped. waitHelps: the stop would do less harm later, when all brokers run and all replicas are in sync.',
     },
     ...unavailableResponse,
   },
@@ -48,7 +51,7 @@ const recoveredSchema = {
   tags: ['safety'],
   response: {
     200: {
-      ...Type.Object({ recovered: Type.Boolean(), problems: problemsSchema }),
+      ...Type.Object({ recovered: Type.Boolean(), ...commonFields }),
       description: 'recovered: all replicas are in sync, and all voters run.',
     },
     ...unavailableResponse,
@@ -60,7 +63,7 @@ export function registerSafetyRoutes(app: FastifyInstance, view: BrokerView): vo
     const safety = await view.safety();
     if (safety === undefined) return sendProblem(reply, { status: 503, detail: 'The broker is starting.' });
     reply.header('cache-control', 'no-store');
-    return from(safety);
+    return { ...from(safety), brokerProblems: safety.brokerProblems() };
   };
   app.get<{ Querystring: Static<typeof stopQuerySchema> }>(
     '/v1/safety/stop',

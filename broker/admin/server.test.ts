@@ -90,7 +90,11 @@ test('returns the identity of the broker', async () => {
 
 test('tells if brokers may stop and if everything is replicated, with the problems', async () => {
   const problems = [{ kind: 'under-min-isr', count: 1, names: ['orders-0'] }];
+  const brokerProblems = [
+    { broker: 3, cause: 'wrong-clock', isDemoted: false, forMs: 9, message: 'Wrong.', detail: '' },
+  ];
   const safety: SafetyView = {
+    brokerProblems: () => brokerProblems,
     lossesWithout: (nodes) => (nodes.has(2) && nodes.has(5) ? problems : []),
     waitHelps: (nodes) => nodes.has(5),
     missingParts: () => [],
@@ -103,9 +107,14 @@ test('tells if brokers may stop and if everything is replicated, with the proble
   const get = async (path: string): Promise<unknown> => (await app.inject(`/v1/safety/${path}`)).json();
   assert.equal((await app.inject('/v1/safety/recovered')).statusCode, 503);
   isStarting = false;
-  assert.deepEqual(await get('recovered'), { recovered: true, problems: [] });
-  assert.deepEqual(await get('stop?broker=2'), { safe: true, waitHelps: false, problems: [] });
-  assert.deepEqual(await get('stop?broker=2,5'), { safe: false, waitHelps: true, problems });
+  assert.deepEqual(await get('recovered'), { recovered: true, problems: [], brokerProblems });
+  assert.deepEqual(await get('stop?broker=2'), {
+    safe: true,
+    waitHelps: false,
+    problems: [],
+    brokerProblems,
+  });
+  assert.deepEqual(await get('stop?broker=2,5'), { safe: false, waitHelps: true, problems, brokerProblems });
   for (const query of ['', '?broker=', '?broker=a', '?broker=1,'])
     assert.equal((await app.inject(`/v1/safety/stop${query}`)).statusCode, 400, query);
   await app.close();

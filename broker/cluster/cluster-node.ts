@@ -66,6 +66,7 @@ import { unlessRefused } from '../server/api/topics/delete-topics.ts';
 import { keepingError } from '../core/controller/topics/topic-undeletion.ts';
 import type { ApiError } from '../core/controller/api-error.ts';
 import { LineageGate } from '../host/metadata/lineage-gate.ts';
+import { brokerProblemsIn } from '../observe/broker-problems.ts';
 
 export interface ElectedNode extends Pick<ClusterNodeOptions, 'ports' | 'loaded'> {
   readonly place: FolderPlace;
@@ -453,6 +454,7 @@ export class ClusterNode {
       describeLocationsRoute(
         dependencies,
         () => stoppingLossesIn({ metadata, configs, quorum: this.quorum }) ?? [],
+        () => brokerProblemsIn({ metadata, health: this.health }),
       ),
     ];
   }

@@ -14,14 +14,19 @@ const isBehind = (partition: PartitionImage, here: BrokerId): boolean =>
   !partition.isr.includes(here) &&
   originalReplicas(partition).includes(here);
 
-export function catchUpCheck(metadata: MetadataView, here: BrokerId): () => HealthCheck {
+/** The replicas of a demoted broker cannot join an ISR, so its start does not wait for them. */
+export function catchUpCheck(
+  metadata: MetadataView,
+  here: BrokerId,
+  isDemoted: () => boolean,
+): () => HealthCheck {
   let hasCaughtUp = false;
   return () => {
     let behind = 0;
     if (!hasCaughtUp)
       for (const { partitions } of metadata.image().topics.visibleByName.values())
         for (const partition of partitions) if (isBehind(partition, here)) behind++;
-    hasCaughtUp ||= behind === 0;
+    hasCaughtUp ||= behind === 0 || isDemoted();
     if (hasCaughtUp) return { name, state: 'ok', reason: '' };
     return { name, state: 'failed', reason: `${behind} replicas are not in sync yet` };
   };

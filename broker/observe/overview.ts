@@ -8,6 +8,7 @@ import { originalReplicas, targetReplicas } from '../core/metadata/partition-ima
 import type { BrokerOverview, ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import { storedTopics } from '../core/metadata/topics.ts';
 import { type SafetySources, stoppingLossesIn } from './safety.ts';
+import { brokerProblemsIn } from './broker-problems.ts';
 
 /** Maximum number of topics that are named. */
 const namedMax = 20;
@@ -69,6 +70,7 @@ export function clusterOverview(sources: SafetySources): ClusterOverview {
     topicsAtMax: [...topicsAtMax],
     unreplicatedTopics: unreplicatedTopics(image),
     brokers,
+    brokerProblems: brokerProblemsIn(sources),
     ...(stoppingLosses && { stoppingLosses }),
   };
 }

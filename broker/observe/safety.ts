@@ -11,13 +11,14 @@ import {
 } from '../core/metadata/availability.ts';
 import { type BrokersImage, brokerStateOf } from '../core/metadata/brokers.ts';
 import { stoppingLosses } from '../core/placement/stopping-losses.ts';
-import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
 import type { SafetyProblem, SafetyView } from '../../common/admin-api/safety-view.ts';
 import type { StoppingLoss } from '../../common/admin-api/stopping-loss.ts';
+import type { BrokerProblem } from '../../common/admin-api/broker-problem.ts';
+import { brokerProblemsIn, type ProblemSources } from './broker-problems.ts';
+import { isDemotion } from '../core/health/health-verdict.ts';
 
-export interface SafetySources {
-  readonly metadata: Pick<MetadataView, 'image'>;
+export interface SafetySources extends ProblemSources {
   readonly configs: ConfigCache;
   /** Undefined if this broker is a cluster of its own. */
   readonly quorum: QuorumMetadata | undefined;
@@ -31,10 +32,11 @@ export class ClusterSafety implements SafetyView {
   }
 
   get #state(): ClusterState {
-    const { metadata, configs, quorum } = this.#sources;
+    const { metadata, configs, quorum, health } = this.#sources;
     const image = metadata.image();
     return {
       image,
+      findings: health?.verdict.findings.map((one) => ({ ...one, isDemoted: isDemotion(one) })) ?? [],
       minInsyncReplicas: (topic) => configs.topicConfig(image, topic).minInsyncReplicas,
       quorum: quorum === undefined ? ownQuorum(image.brokers) : quorumState(quorum, image.brokers),
     };
@@ -51,10 +53,18 @@ export class ClusterSafety implements SafetyView {
   missingParts(): readonly SafetyProblem[] {
     return missingParts(this.#state);
   }
+
+  brokerProblems(): readonly BrokerProblem[] {
+    return brokerProblemsIn(this.#sources);
+  }
 }
 
 /** Undefined while this broker knows no voters. */
-export function stoppingLossesIn({ metadata, configs, quorum }: SafetySources): StoppingLoss[] | undefined {
+export function stoppingLossesIn({
+  metadata,
+  configs,
+  quorum,
+}: Omit<SafetySources, 'health'>): StoppingLoss[] | undefined {
   const image = metadata.image();
   const voters = quorum?.node.raft.voters.voters.map(({ id }) => id) ?? [...image.brokers.keys()];
   if (voters.length === 0) return undefined;

@@ -135,9 +135,12 @@ export class BrokerProcess {
     if (quorum === undefined) return [];
     const { quorumCheck } = await import('../observe/quorum-check.ts');
     const { catchUpCheck } = await import('../observe/catch-up-check.ts');
+    const { ownSickness, sicknessCheck } = await import('../observe/broker-problems.ts');
+    const here = brokerId(broker.storage.identity.nodeId);
     return [
       () => quorumCheck(quorum.node),
-      catchUpCheck(broker.metadata, brokerId(broker.storage.identity.nodeId)),
+      catchUpCheck(broker.metadata, here, () => ownSickness(broker, here).some((one) => one.isDemoted)),
+      () => sicknessCheck(ownSickness(broker, here)),
     ];
   }
 

@@ -5,6 +5,7 @@ import { keptHint } from '../../client/kept/kept-list.ts';
 import { CommandError, printMessage } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { countText, startProgress } from '../terminal/progress.ts';
+import { describeBrokerProblems } from '../../client/admin/cluster-description.ts';
 
 export async function drainCommand(
   cluster: Cluster,
@@ -13,9 +14,17 @@ export async function drainCommand(
 ): Promise<void> {
   await setDraining(cluster, id, true);
   const progress = startProgress({ sharesTerminal: false });
-  const { stuck, others } = await untilDrained(cluster, id, ({ movable }) =>
-    progress.update(() => `${countText(movable)} replicas are left on broker ${id}`),
-  ).finally(() => progress.end());
+  const told = new Set<string>();
+  const { stuck, others } = await untilDrained(cluster, id, async ({ movable }) => {
+    progress.update(() => `${countText(movable)} replicas are left on broker ${id}`);
+    if (movable === 0) return;
+    for (const { broker, cause, message } of (await cluster.retry(() => describeBrokerProblems(cluster))) ??
+      []) {
+      if (broker === id || cause === 'wrong-clock' || told.has(message)) continue;
+      told.add(message);
+      printMessage(`the drain may have to wait for another broker. ${message}`);
+    }
+  }).finally(() => progress.end());
   if (stuck.length > 0) throw new CommandError(stuck.map((topic) => problemOf(topic, id, others)).join('\n'));
   const kept = await keptHint(cluster, undefined, id);
   const text = await render(options.output, {

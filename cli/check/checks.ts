@@ -7,6 +7,8 @@ import { CommandError } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 import { adminJson, type AdminOptions, adminText } from './admin-endpoint.ts';
+import type { BrokerProblem } from '../../common/admin-api/broker-problem.ts';
+import { brokerProblemLines } from '../terminal/broker-problems.ts';
 
 export interface CheckOptions extends AdminOptions {
   readonly output: OutputForm;
@@ -19,6 +21,8 @@ interface Readiness {
 
 interface SafetyAnswer {
   readonly problems: readonly SafetyProblem[];
+  /** Releases before 0.4.0 lack this field. */
+  readonly brokerProblems?: readonly BrokerProblem[];
 }
 
 export async function readyCommand(options: CheckOptions): Promise<void> {
@@ -57,7 +61,9 @@ async function printSafety(answer: SafetyAnswer, withoutProblems: string, output
   const text = await render(output, {
     value: answer,
     names: () => answer.problems.map(({ kind }) => kind),
-    text: () => (rows.length === 0 ? `${withoutProblems}\n` : table(['PROBLEM', 'COUNT', 'NAMES'], rows)),
+    text: () =>
+      (rows.length === 0 ? `${withoutProblems}\n` : table(['PROBLEM', 'COUNT', 'NAMES'], rows)) +
+      brokerProblemLines(answer.brokerProblems),
   });
   process.stdout.write(text);
 }

@@ -1,10 +1,11 @@
 /** Formats the status of a cluster as tables. */
 import { stoppingLossText, survivalText, unknownPlacesText } from '../../common/admin-api/stopping-loss.ts';
 import { printable } from '../../common/base/printable.ts';
-import type { BrokerStatus, ClusterStatus, WeakPartition } from '../../client/admin/cluster-status.ts';
+import type { ClusterStatus, WeakPartition } from '../../client/admin/cluster-status.ts';
 import type { Move } from '../../client/admin/moves.ts';
 import type { QuorumDescription } from '../../client/admin/quorum-description.ts';
 import { type Cell, table } from '../terminal/table.ts';
+import { brokerProblemLines } from '../terminal/broker-problems.ts';
 
 /** Maximum number of rows for partitions. `--output json` has all of them. */
 const rowsMax = 20;
@@ -25,11 +26,11 @@ function internalNote({ internalPartitions, weakPartitions }: ClusterStatus): st
 }
 
 export function statusText(status: ClusterStatus): string {
-  const { quorum, brokers, partitions, weakPartitions: weak, moves } = status;
+  const { quorum, partitions, weakPartitions: weak, moves } = status;
   const blocks = [
     `CLUSTER  ${status.clusterId}\n${quorum === undefined ? '' : quorumLine(quorum)}`,
     ...(quorum === undefined ? [] : [quorumTable(quorum)]),
-    brokerTable(brokers),
+    brokersText(status),
     weak.length === 0
       ? `All ${partitions} partitions are ${status.singleCopyTopics.length === 0 ? 'replicated' : 'available'}.\n`
       : `Partitions that need attention: ${weak.length} of ${partitions}\n${bounded(
@@ -55,8 +56,14 @@ function singleCopyText({ singleCopyTopics: topics, brokers }: ClusterStatus): s
   ];
 }
 
+export function brokersText(status: ClusterStatus): string {
+  const problems = brokerProblemLines(status.brokerProblems);
+  return brokerTable(status) + (problems === '' ? '' : `\n${problems}`);
+}
+
 /** The machine comes last, and only if any is known. So the other columns keep their places. */
-function brokerTable(brokers: readonly BrokerStatus[]): string {
+function brokerTable({ brokers, brokerProblems = [] }: ClusterStatus): string {
+  const demoted = new Set(brokerProblems.filter(({ isDemoted }) => isDemoted).map(({ broker }) => broker));
   const hasMachines = brokers.some(({ machine }) => machine !== null);
   return table(
     [
@@ -71,7 +78,8 @@ function brokerTable(brokers: readonly BrokerStatus[]): string {
       ...(hasMachines ? ['MACHINE'] : []),
     ],
     brokers.map(({ id, host, port, rack, machine, isFenced, leaders, replicas, inSync }) => {
-      const state = isFenced ? 'fenced' : 'active';
+      const stateIfRunning = demoted.has(id) ? 'demoted' : 'active';
+      const state = isFenced ? 'fenced' : stateIfRunning;
       return [
         id,
         host,

@@ -3,6 +3,7 @@ import { Argument, Command } from 'commander';
 
 import type { BrokerArguments } from '../../broker/main.ts';
 import { type LogLevel, logLevels } from '../../common/port/logger.ts';
+import type { DemoteOptions } from '../broker/demote.ts';
 import type { BrokerAlterOptions, BrokerChoice, BrokerDescribeOptions } from '../broker/settings.ts';
 import type { UnregisterOptions } from '../broker/unregister.ts';
 import {
@@ -82,9 +83,12 @@ export function brokerCommand(run: RunBroker): Command {
       collect,
     )
     .action((flags: Flags) => run(brokerArguments(flags)))
+    .addCommand(listVerb())
     .addCommand(describeVerb())
     .addCommand(alterVerb())
     .addCommand(logLevelVerb())
+    .addCommand(demoteVerb())
+    .addCommand(undemoteVerb())
     .addCommand(drainVerb())
     .addCommand(undrainVerb())
     .addCommand(unregisterVerb());
@@ -98,6 +102,13 @@ const choiceArgument = [
   (text: string): BrokerChoice =>
     text === 'default' ? text : parseInteger({ min: 0, max: nodeIdMax })(text),
 ] as const;
+
+function listVerb(): Command {
+  return verb('list', 'show all brokers, with their states and problems').action(async (options: Common) => {
+    const { listCommand } = await import('../broker/list.ts');
+    await withCluster(options, (cluster) => listCommand(cluster, options.output));
+  });
+}
 
 function describeVerb(): Command {
   return verb('describe', 'show the settings of a broker, and where their values come from')
@@ -135,6 +146,28 @@ function logLevelVerb(): Command {
     .action(async (id: number, level: LogLevel | undefined, options: Common) => {
       const { logLevelCommand } = await import('../broker/settings.ts');
       await withCluster(options, (cluster) => logLevelCommand(cluster, { id, level }, options.output));
+    });
+}
+
+function demoteVerb(): Command {
+  return verb(
+    'demote',
+    'let other brokers lead its partitions, and let no write wait for it; it keeps copying',
+  )
+    .argument(...idArgument)
+    .option('--dry-run', 'let the controller validate the request, but change nothing', false)
+    .action(async (id: number, options: Common & DemoteOptions) => {
+      const { demoteCommand } = await import('../broker/demote.ts');
+      await withCluster(options, (cluster) => demoteCommand(cluster, id, options));
+    });
+}
+
+function undemoteVerb(): Command {
+  return verb('undemote', 'withdraw the demotion of an administrator')
+    .argument(...idArgument)
+    .action(async (id: number, options: Common) => {
+      const { undemoteCommand } = await import('../broker/demote.ts');
+      await withCluster(options, (cluster) => undemoteCommand(cluster, id, options.output));
     });
 }
 

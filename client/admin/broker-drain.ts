@@ -57,12 +57,12 @@ export function unregisterBroker(cluster: Cluster, id: number): Promise<void> {
 export async function untilDrained(
   cluster: Cluster,
   id: number,
-  onProgress: (content: BrokerContent) => void = () => {},
+  onProgress: (content: BrokerContent) => unknown = () => {},
 ): Promise<BrokerContent> {
   let hasEnded = false;
   for (;;) {
     const content = await cluster.retry(() => contentOf(cluster, id));
-    onProgress(content);
+    await onProgress(content);
     // A move that begins between two requests can look like a stuck topic, but only once.
     if (content.movable === 0 && (hasEnded || content.stuck.length === 0)) return content;
     hasEnded = content.movable === 0;

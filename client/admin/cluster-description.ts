@@ -11,6 +11,7 @@ import {
 } from '../../common/protocol/generated/describe-locations.ts';
 import type { Cluster } from '../cluster.ts';
 import { ApiError } from '../errors.ts';
+import type { BrokerProblem } from '../../common/admin-api/broker-problem.ts';
 
 /** First version of DescribeCluster that can list fenced brokers. */
 const fencedBrokersVersion = 2;
@@ -65,16 +66,30 @@ export interface LocationsDescription {
   /** By broker. Null if its machine is unknown. */
   readonly machines: ReadonlyMap<number, string | null>;
   readonly stoppingLosses: readonly StoppingLoss[];
+  /** Undefined for release 0.3.0. */
+  readonly brokerProblems: readonly BrokerProblem[] | undefined;
 }
 
 /** Undefined for Apache Kafka, release 0.2.0 and a single broker, and without the right to describe the cluster. */
-export async function describeLocations(cluster: Cluster): Promise<LocationsDescription | undefined> {
+export async function describeLocations(
+  cluster: Cluster,
+  { omitsLosses = false }: { readonly omitsLosses?: boolean } = {},
+): Promise<LocationsDescription | undefined> {
   const connection = await cluster.any();
   if (!connection.serves(describeLocationsApi)) return undefined;
-  const response = await connection.request(describeLocationsApi, describeLocationsRequest());
+  const response = await connection.request(describeLocationsApi, describeLocationsRequest({ omitsLosses }));
   if (response.errorCode === errorCode.CLUSTER_AUTHORIZATION_FAILED) return undefined;
   if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, 'the cluster');
+  const problems = response.problems.map(({ broker, cause, isDemoted, forMs, message, detail }) => ({
+    broker,
+    cause,
+    isDemoted,
+    forMs,
+    message,
+    detail,
+  }));
   return {
+    brokerProblems: response.tellsProblems ? problems : undefined,
     machines: new Map(response.brokers.map(({ brokerId, machine }) => [brokerId, machine])),
     stoppingLosses: response.losses.map(
       ({ isRack, name, brokers, stopsQuorum, partitions, topics, isAvoidable }) => ({
@@ -89,6 +104,12 @@ export async function describeLocations(cluster: Cluster): Promise<LocationsDesc
     ),
   };
 }
+
+/** Undefined if the cluster does not tell them. */
+export const describeBrokerProblems = async (
+  cluster: Cluster,
+): Promise<readonly BrokerProblem[] | undefined> =>
+  (await describeLocations(cluster, { omitsLosses: true }))?.brokerProblems;
 
 const byId = (brokers: BrokerDescription[]): BrokerDescription[] =>
   brokers.sort((left, right) => left.id - right.id);

@@ -4,6 +4,7 @@ import type { Cluster } from '../cluster.ts';
 import { type BrokerDescription, describeCluster, describeLocations } from './cluster-description.ts';
 import { listMoves, type Move } from './moves.ts';
 import { describeQuorum, type QuorumDescription } from './quorum-description.ts';
+import type { BrokerProblem } from '../../common/admin-api/broker-problem.ts';
 
 export interface BrokerStatus extends BrokerDescription {
   /** Null if it is unknown. */
@@ -40,6 +41,7 @@ export interface ClusterStatus {
   readonly moves: readonly Move[];
   /** Undefined if the cluster does not tell them. */
   readonly stoppingLosses?: readonly StoppingLoss[] | undefined;
+  readonly brokerProblems?: readonly BrokerProblem[] | undefined;
 }
 
 /** `earlier` is the previous result, if there is one. It gives the remaining time of moves. */
@@ -85,5 +87,6 @@ export async function clusterStatus(cluster: Cluster, earlier?: ClusterStatus): 
       .sort(),
     moves,
     stoppingLosses: locations?.stoppingLosses,
+    brokerProblems: locations?.brokerProblems,
   };
 }

@@ -1,10 +1,11 @@
 // The brokers of a cluster with the numbers of their partitions, for programs that add and remove brokers.
 
 import type { StoppingLoss } from './stopping-loss.ts';
+import type { BrokerProblem } from './broker-problem.ts';
 
 export interface BrokerOverview {
   readonly id: number;
-  /** `shutting-down`: the broker is shutting down, or cannot write to its disk. `fenced`: it is absent. */
+  /** `shutting-down`: the broker is shutting down, is demoted, or cannot write to its disk. `fenced`: it is absent. */
   readonly state: 'active' | 'shutting-down' | 'fenced';
   /** `broker.absence`: why it is away, if it is. */
   readonly absence?: 'restarting' | 'gone' | 'volume-lost' | 'expired';
@@ -32,6 +33,8 @@ export interface ClusterOverview {
   /** The first 20 topics with a single replica. */
   readonly unreplicatedTopics?: readonly string[];
   readonly brokers: readonly BrokerOverview[];
+  /** Releases before 0.4.0 lack this field. */
+  readonly brokerProblems?: readonly BrokerProblem[];
   /** Avoidable losses come first. Release 0.2.0 lacks this field, and so does a broker that knows no voters yet. */
   readonly stoppingLosses?: readonly StoppingLoss[];
 }

@@ -1,5 +1,7 @@
 // The checks that an administrator or the operator makes before and after restarting a broker.
 
+import type { BrokerProblem } from './broker-problem.ts';
+
 export interface SafetyProblem {
   readonly kind: string;
   /** Number of partitions or nodes. */
@@ -15,4 +17,5 @@ export interface SafetyView {
   waitHelps(nodes: ReadonlySet<number>): boolean;
   /** What is missing until everything is replicated again. */
   missingParts(): readonly SafetyProblem[];
+  brokerProblems(): readonly BrokerProblem[];
 }

@@ -6,6 +6,7 @@ import { type DiskUsage, diskUsageSchema, type MoveProgress, moveProgressSchema 
 import { type Gap, gapsSchema } from './sampled.ts';
 import { int64, part, schema, type Schema } from './schema.ts';
 import { type SettingHelp, settingHelpFields } from './topic-changes.ts';
+import { type BrokerProblem, brokerProblemHelp as help } from '../../common/admin-api/broker-problem.ts';
 
 export interface BrokerSummary {
   readonly id: number;
@@ -15,11 +16,23 @@ export interface BrokerSummary {
   readonly machine?: string | undefined;
   readonly state: 'active' | 'silent' | 'fenced';
   readonly isDraining?: boolean | undefined;
+  readonly problems?: BrokerProblem[] | undefined;
   readonly leaderCount: number;
   readonly replicaCount: number;
   readonly outOfSyncCount: number;
   readonly disks: DiskUsage[];
 }
+
+const brokerProblemSchema: Schema<BrokerProblem> = schema(
+  Type.Object({
+    broker: Type.Integer(),
+    cause: Type.String({ description: help.cause }),
+    isDemoted: Type.Boolean({ description: help.isDemoted }),
+    forMs: Type.Integer({ description: help.forMs }),
+    message: Type.String({ description: help.message }),
+    detail: Type.String({ description: help.detail }),
+  }),
+);
 
 const brokerSummarySchema: Schema<BrokerSummary> = schema(
   Type.Object({
@@ -33,6 +46,9 @@ const brokerSummarySchema: Schema<BrokerSummary> = schema(
     }),
     isDraining: Type.Optional(
       Type.Boolean({ description: 'Its replicas move to the others. Only Caudal has this.' }),
+    ),
+    problems: Type.Optional(
+      Type.Array(part(brokerProblemSchema), { description: 'Only a cluster of Caudal has this.' }),
     ),
     leaderCount: Type.Integer({ description: 'The partitions that it leads.' }),
     replicaCount: Type.Integer(),
@@ -77,6 +93,7 @@ export interface OutOfSyncReplica {
   readonly partition: number;
   readonly brokerId: number;
   readonly cause: 'broker-down' | 'broker-silent' | 'disk-offline' | 'no-leader' | 'moving' | 'behind';
+  readonly isBrokerDemoted?: boolean | undefined;
   readonly behindBytes?: string | undefined;
   readonly throttleBytesPerSecond?: string | undefined;
 }
@@ -87,6 +104,9 @@ const outOfSyncReplicaSchema: Schema<OutOfSyncReplica> = schema(
     partition: Type.Integer(),
     brokerId: Type.Integer(),
     cause: Type.Enum(['broker-down', 'broker-silent', 'disk-offline', 'no-leader', 'moving', 'behind']),
+    isBrokerDemoted: Type.Optional(
+      Type.Boolean({ description: 'It stays out of sync, also when it has caught up.' }),
+    ),
     behindBytes: Type.Optional(int64('By how much it is smaller than the largest replica.')),
     throttleBytesPerSecond: Type.Optional(int64('The replication throttle that applies to it.')),
   }),

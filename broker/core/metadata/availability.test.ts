@@ -11,7 +11,13 @@ import {
 } from '../../../common/protocol/generated/record/partition-record.ts';
 import { registerBrokerRecord } from '../../../common/protocol/generated/record/register-broker-record.ts';
 import { topicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
-import { type ClusterState, lossesWithout, missingParts, waitHelps } from './availability.ts';
+import {
+  type ClusterState,
+  type KnownSickness,
+  lossesWithout,
+  missingParts,
+  waitHelps,
+} from './availability.ts';
 import { MetadataDelta } from './delta.ts';
 import { emptyImage } from './image.ts';
 
@@ -19,9 +25,23 @@ interface Situation {
   readonly partitions?: readonly Partial<PartitionRecord>[];
   readonly fenced?: readonly number[];
   readonly hasLeader?: boolean;
+  readonly findings?: readonly KnownSickness[];
 }
 
-function clusterOf({ partitions = [{}], fenced = [], hasLeader = true }: Situation): ClusterState {
+const sick = (broker: number, cause: string, ...peers: number[]): KnownSickness => ({
+  broker,
+  cause,
+  peers,
+  isDemoted: false,
+});
+const badLink = { findings: [sick(3, 'bad-link', 1), sick(1, 'bad-link', 3)] };
+
+function clusterOf({
+  partitions = [{}],
+  fenced = [],
+  hasLeader = true,
+  findings = [],
+}: Situation): ClusterState {
   const delta = new MetadataDelta(emptyImage);
   const at = emptyImage.lastContainedOffset;
   for (const brokerId of [1, 2, 3, 4]) {
@@ -37,6 +57,7 @@ function clusterOf({ partitions = [{}], fenced = [], hasLeader = true }: Situati
   }
   return {
     image: delta.toImage(),
+    findings,
     minInsyncReplicas: () => 2,
     quorum: { hasLeader, voters: [1, 2, 3].map((id) => ({ id, isRunning: !fenced.includes(id) })) },
   };
@@ -48,6 +69,19 @@ const found = (problems: ReturnType<typeof missingParts>): Found =>
 
 const stops: Readonly<Record<string, [stopped: readonly number[], situation: Situation, problems: Found]>> = {
   'one of three replicas may stop': [[2], {}, {}],
+  'a healthy broker may not stop beside a sick one that is still in sync': [
+    [2],
+    { findings: [sick(3, 'stalled-disk')] },
+    { 'quorum-majority': ['2', '3'], 'under-min-isr': ['orders-0'] },
+  ],
+  'a sick broker may stop': [[3], { findings: [sick(3, 'stalled-disk')] }, {}],
+  'a broker may not stop if the two others have a bad link': [
+    [2],
+    badLink,
+    { 'quorum-majority': ['2', '3'], 'under-min-isr': ['orders-0'] },
+  ],
+  'one end of a bad link may stop': [[1], badLink, {}],
+  'a wrong clock keeps no broker from stopping': [[2], { findings: [sick(3, 'wrong-clock')] }, {}],
   'two replicas and voters may not stop': [
     [2, 3],
     {},
@@ -126,4 +160,9 @@ test('at most 20 partitions are named, and all are counted', () => {
   const [problem] = missingParts(clusterOf({ partitions }));
   assert.equal(problem!.count, 50);
   assert.equal(problem!.names.length, 20);
+});
+
+test('a demoted voter is missing, also if the metadata does not show its demotion', () => {
+  const findings = [{ ...sick(3, 'stalled-disk'), isDemoted: true }];
+  assert.deepEqual(found(missingParts(clusterOf({ findings }))), { 'missing-voters': ['3'] });
 });

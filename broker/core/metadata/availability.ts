@@ -19,10 +19,20 @@ export interface QuorumState {
   readonly voters: readonly { readonly id: number; readonly isRunning: boolean }[];
 }
 
+/** A finding of the active controller. */
+export interface KnownSickness {
+  readonly broker: number;
+  readonly cause: string;
+  readonly isDemoted: boolean;
+  /** The other ends of bad links. */
+  readonly peers: readonly number[];
+}
+
 export interface ClusterState {
   readonly image: Pick<MetadataImage, 'topics' | 'brokers'>;
   readonly minInsyncReplicas: (topic: string) => number;
   readonly quorum: QuorumState;
+  readonly findings: readonly KnownSickness[];
 }
 
 export interface AvailabilityProblem {
@@ -69,6 +79,19 @@ class Problems {
   }
 }
 
+/**
+ * Returns the stopping nodes, and the sick brokers that cannot stand in for them, demoted or not. Of the two
+ * ends of a bad link, only one can.
+ */
+function withSickBrokers(nodes: ReadonlySet<number>, { findings }: ClusterState): ReadonlySet<number> {
+  const missing = new Set(nodes);
+  for (const { broker, cause } of findings)
+    if (cause !== 'wrong-clock' && cause !== 'bad-link') missing.add(broker);
+  for (const { broker, cause, peers } of findings)
+    if (cause === 'bad-link' && peers.some((peer) => !missing.has(peer))) missing.add(broker);
+  return missing;
+}
+
 /** Returns what would become unavailable if these nodes stopped now. Partitions that are already unavailable do not count. */
 export function lossesWithout(
   nodes: ReadonlySet<number>,
@@ -79,11 +102,12 @@ export function lossesWithout(
   for (const id of nodes)
     if (!image.brokers.has(id as BrokerId) && !quorum.voters.some((voter) => voter.id === id))
       problems.add('unknown-broker', String(id));
-  addQuorumProblems(problems, quorum, nodes);
+  const missing = withSickBrokers(nodes, cluster);
+  addQuorumProblems(problems, quorum, missing);
   const isActive = (id: BrokerId): boolean => brokerStateOf(image.brokers, id) === 'active';
   problems.addPartitions(image.topics.visibleByName.values(), (partition, topic) =>
     partition.leader !== noLeader && partition.replicas.some((id) => nodes.has(id))
-      ? lossOf(partition, { nodes, isActive, minInsyncReplicas: minInsyncReplicas(topic) })
+      ? lossOf(partition, { nodes: missing, isActive, minInsyncReplicas: minInsyncReplicas(topic) })
       : undefined,
   );
   return problems.list();
@@ -135,7 +159,10 @@ export function missingParts(cluster: ClusterState): readonly AvailabilityProble
   const { topics } = cluster.image;
   const problems = new Problems();
   if (!quorum.hasLeader) problems.add('no-quorum-leader', 'metadata');
-  for (const { id, isRunning } of quorum.voters) if (!isRunning) problems.add('missing-voters', String(id));
+  // A broker with a stalled disk cannot store its own demotion, so its metadata may not show it.
+  const demoted = new Set(cluster.findings.filter(({ isDemoted }) => isDemoted).map(({ broker }) => broker));
+  for (const { id, isRunning } of quorum.voters)
+    if (!isRunning || demoted.has(id)) problems.add('missing-voters', String(id));
   problems.addPartitions(storedTopics(topics), (partition, topic) => {
     // No client misses a deleted topic, but its replicas must be complete before the next disk is replaced.
     if (partition.leader === noLeader)

@@ -1,37 +1,55 @@
 // Generated from common/protocol/schema/own/describe-locations.schema. Do not edit: change the schema, then `make generate`.
-// Tells the machine of each broker, and the racks and machines whose loss would stop writes. Kafka does not have this API.
+// Tells the machine of each broker, and the racks and machines whose loss would stop writes. It also tells
+// which brokers are sick or demoted. Kafka does not have this API.
 
 import type { Api } from '../schema.ts';
 import type { Reader, UnknownTag } from '../reader.ts';
 import type { Writer } from '../writer.ts';
 
 export interface DescribeLocationsRequest {
+  /** They cost a pass over all partitions. */
+  omitsLosses: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function describeLocationsRequest(fields: Partial<DescribeLocationsRequest> = {}): DescribeLocationsRequest {
-  return { ...fields };
+  return { omitsLosses: false, ...fields };
 }
 
 export function readDescribeLocationsRequest(reader: Reader, _version: number): DescribeLocationsRequest {
+  let omitsLosses: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        omitsLosses = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeLocationsRequest = {  };
+  const value: DescribeLocationsRequest = { omitsLosses };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
 
 export function writeDescribeLocationsRequest(writer: Writer, value: DescribeLocationsRequest, _version: number): void {
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.omitsLosses !== false;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = 0;
+    if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
+      const tagged = writer.beginTag();
+      tagged.bool(value.omitsLosses);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
@@ -144,17 +162,68 @@ export function writeDescribeLocationsResponseLoss(writer: Writer, value: Descri
   }
 }
 
+export interface DescribeLocationsResponseProblem {
+  broker: number;
+  cause: string;
+  isDemoted: boolean;
+  forMs: number;
+  message: string;
+  detail: string;
+  unknownTags?: UnknownTag[];
+}
+
+export function describeLocationsResponseProblem(fields: Partial<DescribeLocationsResponseProblem> = {}): DescribeLocationsResponseProblem {
+  return { broker: 0, cause: '', isDemoted: false, forMs: 0, message: '', detail: '', ...fields };
+}
+
+export function readDescribeLocationsResponseProblem(reader: Reader, _version: number): DescribeLocationsResponseProblem {
+  const broker: number = reader.int32();
+  const cause: string = reader.compactString();
+  const isDemoted: boolean = reader.bool();
+  const forMs: number = reader.int64();
+  const message: string = reader.compactString();
+  const detail: string = reader.compactString();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeLocationsResponseProblem = { broker, cause, isDemoted, forMs, message, detail };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeLocationsResponseProblem(writer: Writer, value: DescribeLocationsResponseProblem, _version: number): void {
+  writer.int32(value.broker);
+  writer.compactString(value.cause);
+  writer.bool(value.isDemoted);
+  writer.int64(value.forMs);
+  writer.compactString(value.message);
+  writer.compactString(value.detail);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
 export interface DescribeLocationsResponse {
   throttleTimeMs: number;
   errorCode: number;
   brokers: DescribeLocationsResponseBroker[];
   /** Avoidable ones first. */
   losses: DescribeLocationsResponseLoss[];
+  /** False: release 0.3.0. */
+  tellsProblems: boolean;
+  problems: DescribeLocationsResponseProblem[];
   unknownTags?: UnknownTag[];
 }
 
 export function describeLocationsResponse(fields: Partial<DescribeLocationsResponse> = {}): DescribeLocationsResponse {
-  return { throttleTimeMs: 0, errorCode: 0, brokers: [], losses: [], ...fields };
+  return { throttleTimeMs: 0, errorCode: 0, brokers: [], losses: [], tellsProblems: false, problems: [], ...fields };
 }
 
 export function readDescribeLocationsResponse(reader: Reader, version: number): DescribeLocationsResponse {
@@ -170,16 +239,33 @@ export function readDescribeLocationsResponse(reader: Reader, version: number): 
     const count = reader.compactArrayLength();
     losses = reader.list(count, readDescribeLocationsResponseLoss, version);
   }
+  let tellsProblems: boolean = false;
+  let problems: DescribeLocationsResponseProblem[] = [];
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        tellsProblems = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        const count = reader.compactArrayLength();
+        const items: DescribeLocationsResponseProblem[] = [];
+        for (let index = 0; index < count; index++) items.push(readDescribeLocationsResponseProblem(reader, version));
+        problems = items;
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeLocationsResponse = { throttleTimeMs, errorCode, brokers, losses };
+  const value: DescribeLocationsResponse = { throttleTimeMs, errorCode, brokers, losses, tellsProblems, problems };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -198,8 +284,27 @@ export function writeDescribeLocationsResponse(writer: Writer, value: DescribeLo
     writer.list(items, writeDescribeLocationsResponseLoss, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.tellsProblems !== false;
+    const has1 = (value.problems.length > 0);
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = 0;
+    if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
+      const tagged = writer.beginTag();
+      tagged.bool(value.tellsProblems);
+      writer.endTag(0, tagged);
+    }
+    if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+      const tagged = writer.beginTag();
+      {
+        const items = value.problems;
+        tagged.compactArrayLength(items.length);
+        tagged.list(items, writeDescribeLocationsResponseProblem, version);
+      }
+      writer.endTag(1, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

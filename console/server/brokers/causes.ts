@@ -12,7 +12,7 @@ export type SettingValues = ReadonlyMap<string, string | null>;
 
 /** The facts from which a cause is concluded. A map has no entry for a fact that is unknown. */
 export interface ReplicaEvidence {
-  readonly brokers: ReadonlyMap<number, Pick<BrokerSummary, 'state' | 'disks'>>;
+  readonly brokers: ReadonlyMap<number, Pick<BrokerSummary, 'state' | 'disks' | 'problems'>>;
   /** The size of each replica, by broker id and then by `topic-partition`. */
   readonly sizes: ReadonlyMap<number, ReadonlyMap<string, number>>;
   readonly brokerSettings: ReadonlyMap<number, SettingValues>;
@@ -53,7 +53,7 @@ export function explainReplica(place: ReplicaPlace, evidence: ReplicaEvidence): 
   } = place;
   const replica = { topic, partition, brokerId };
   const key = `${topic}-${partition}`;
-  const { state = 'fenced', disks = [] } = evidence.brokers.get(brokerId) ?? {};
+  const { state = 'fenced', disks = [], problems = [] } = evidence.brokers.get(brokerId) ?? {};
   if (state !== 'active') return { ...replica, cause: state === 'fenced' ? 'broker-down' : 'broker-silent' };
   const sizes = evidence.sizes.get(brokerId);
   const isMoving = evidence.adding.get(key)?.includes(brokerId) ?? false;
@@ -67,6 +67,7 @@ export function explainReplica(place: ReplicaPlace, evidence: ReplicaEvidence): 
   return {
     ...replica,
     cause: isMoving ? 'moving' : 'behind',
+    ...(problems.some(({ isDemoted }) => isDemoted) && { isBrokerDemoted: true }),
     behindBytes: isKnown ? String(Math.max(0, sizeBytes - (sizes.get(key) ?? 0))) : undefined,
     throttleBytesPerSecond: throttleOf(place, evidence, isMoving),
   };

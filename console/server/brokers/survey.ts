@@ -139,6 +139,7 @@ export async function surveyBrokers(identity: Identity, only?: number): Promise<
         ...countsOf(id),
         state: active.includes(id) ? 'active' : stateIfInactive,
         isDraining: drain == null ? undefined : drain === 'true',
+        problems: locations?.brokerProblems?.filter(({ broker }) => broker === id),
         disks: disks.filter(({ brokerId }) => brokerId === id),
       };
     });

@@ -7,6 +7,8 @@ import type { MoveProgress } from '../../api/overview.ts';
 import type { Identity } from '../identity/identity.ts';
 import { LastAnswer } from '../sampler/last-answer.ts';
 import { answeringBrokerOf, type ClusterSnapshot } from '../sampler/snapshot.ts';
+import type { BrokerProblem } from '../../../common/admin-api/broker-problem.ts';
+import { describeBrokerProblems } from '../../../client/admin/cluster-description.ts';
 
 export type QuorumFact =
   | { readonly state: 'led'; readonly description: QuorumDescription }
@@ -19,6 +21,7 @@ export interface ControllerFacts {
   /** The running moves, or undefined if the controller has not told them. */
   readonly moves: MoveProgress[] | undefined;
   readonly quorum: QuorumFact;
+  readonly brokerProblems?: readonly BrokerProblem[] | undefined;
 }
 
 async function askForQuorum(cluster: Cluster): Promise<QuorumFact> {
@@ -36,6 +39,8 @@ function createAnswers(identity: Identity) {
     clusters: [forMoves, forQuorum],
     moves: new LastAnswer<readonly Move[]>((earlier) => listMoves(forMoves, earlier)),
     quorum: new LastAnswer(() => askForQuorum(forQuorum)),
+    // Each broker knows the last verdict of the controller, so this request does not hang with it.
+    brokerProblems: new LastAnswer(() => describeBrokerProblems(identity.cluster)),
   };
 }
 
@@ -46,8 +51,12 @@ export async function controllerFacts(
   const answers = identity.state(createAnswers);
   const answering = answeringBrokerOf(snapshot);
   if (answering !== undefined) for (const cluster of answers.clusters) cluster.prefer(answering);
-  const [moves, quorum] = await Promise.all([answers.moves.get(), answers.quorum.get()]);
-  return { moves: moves?.map(progressOf), quorum: quorum ?? { state: 'unknown' } };
+  const [moves, quorum, brokerProblems] = await Promise.all([
+    answers.moves.get(),
+    answers.quorum.get(),
+    answers.brokerProblems.get(),
+  ]);
+  return { moves: moves?.map(progressOf), quorum: quorum ?? { state: 'unknown' }, brokerProblems };
 }
 
 const progressOf = (move: Move): MoveProgress => ({

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import type { MoveProgress } from '../../api/overview.ts';
 import type { SampledDisk, SampledTopic } from '../sampler/snapshot.ts';
 import { healthOf } from './health.ts';
+import type { BrokerProblem } from '../../../common/admin-api/broker-problem.ts';
 
 const runbook = readFileSync(new URL('../../../docs/operate/runbook.md', import.meta.url), 'utf8');
 
@@ -15,6 +16,7 @@ interface Situation {
   readonly replicas?: number[];
   readonly isr?: number[];
   readonly disk?: Partial<SampledDisk>;
+  readonly brokerProblems?: BrokerProblem[];
   readonly adding?: number[];
   readonly quorum?: 'no-leader' | 'unknown';
 }
@@ -26,6 +28,7 @@ function healthIn({
   isr = replicas,
   disk,
   adding = [],
+  brokerProblems,
   quorum = 'unknown',
 }: Situation) {
   const disks = [{ path: '/', isOffline: false, totalBytes: 1e10, usableBytes: 5e9, logBytes: 0, ...disk }];
@@ -39,6 +42,7 @@ function healthIn({
     topics: new Map([['t', topic]]),
   };
   return healthOf(source, {
+    brokerProblems,
     quorum: { state: quorum },
     moves: [{ topic: 't', partition: 0, adding } as MoveProgress],
   });
@@ -89,4 +93,22 @@ test('without a quorum, a partition whose leader does not answer counts as offli
     findings.slice(1).map(({ summary }) => summary),
     ['1 partition has no leader, because broker 1 does not answer.'],
   );
+});
+
+test('a sick broker is named before the replicas that it leaves out of sync', () => {
+  const slow = {
+    broker: 2,
+    cause: 'slow-disk',
+    isDemoted: true,
+    forMs: 0,
+    message: 'Slow.',
+    detail: 'Very.',
+  };
+  const { summary, findings } = healthIn({ isr: [1], brokerProblems: [slow] });
+  assert.equal(summary, 'Slow. Very.');
+  assert.deepEqual(
+    findings.map(({ code }) => code),
+    ['broker-sick', 'under-replicated'],
+  );
+  assert.ok(runbook.includes(`# ${findings[0]!.runbookSection}\n`));
 });

@@ -12,6 +12,7 @@ import {
   type WeakPlace,
   type WeakPlaces,
 } from './weak-partitions.ts';
+import { brokerProblemText } from '../../../common/admin-api/broker-problem.ts';
 
 const freeSpace = 'Delete topics, reduce their retention, or enlarge the volume.';
 
@@ -37,6 +38,18 @@ const advice = {
     severity: 'critical',
     runbookSection: 'The disk is full',
     nextStep: `${freeSpace} No restart is needed.`,
+  },
+  'broker-sick': {
+    severity: 'warning',
+    runbookSection: 'Writes are slow',
+    nextStep:
+      'Repair its disk, network or clock. The broker then returns by itself. Restart no other broker meanwhile.',
+  },
+  'broker-demoted': {
+    severity: 'warning',
+    runbookSection: 'Writes are slow',
+    nextStep:
+      'Run `caudal broker undemote ID` when the broker is healthy. Restart no other broker meanwhile.',
   },
   'under-replicated': {
     severity: 'warning',
@@ -83,6 +96,12 @@ export const brokerCountOf = ({ brokers, silent }: HealthSource): number =>
   new Set([...brokers.map(({ id }) => id), ...silent.map(({ brokerId }) => brokerId)]).size;
 
 type FindingCode = keyof typeof advice;
+
+const codeOfCause = new Map<string, FindingCode>([
+  ['failed-disk', 'disk-failed'],
+  ['full-disk', 'disk-full'],
+  ['manual', 'broker-demoted'],
+]);
 
 /** Returns one sentence for each kind of finding that applies to the cluster. */
 function summariesOf(
@@ -149,6 +168,12 @@ export function healthOf(
     ['under-replicated', weak.underReplicated],
   ]);
   const summaries = summariesOf(source, weak, lacksQuorum);
+  const problems = Map.groupBy(
+    facts.brokerProblems ?? [],
+    ({ cause }) => codeOfCause.get(cause) ?? 'broker-sick',
+  );
+  for (const [code, same] of problems)
+    if (!summaries.has(code)) summaries.set(code, same.map(brokerProblemText).join(' '));
   const count = brokerCountOf(source);
   const single = count < 3 ? [] : singleCopies(source);
   if (single.length > 0) {

@@ -150,6 +150,29 @@ groups:
         annotations:
           summary: The loss of one of {{ $value }} racks or machines would stop writes, although the brokers could avoid that
           description: The balancer has not repaired it in an hour. `caudal cluster status` names them. See "One rack or machine would stop writes" in the runbook.
+      # Each broker exports the findings of the whole cluster, so these alerts fire also if the sick one is silent.
+      - alert: CaudalBrokerSick
+        expr: >-
+          max by (namespace, job, caudal_dev_cluster, sick_broker, cause)
+          (caudal_broker_sick{cause!~"manual|full-disk|failed-disk"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Broker {{ $labels.sick_broker }} is sick: {{ $labels.cause }}'
+          description: Repair its disk, network or clock, and restart no other broker meanwhile. `caudal cluster status` has the details. See "Writes are slow" in the runbook.
+      - alert: CaudalBrokerDemoted
+        expr: max by (namespace, job, caudal_dev_cluster, sick_broker) (caudal_broker_sick{cause="manual"}) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: An administrator demoted broker {{ $labels.sick_broker }} more than an hour ago
+          description: Its partitions have one in-sync replica fewer. Run `caudal broker undemote ID` when the broker is healthy.
+      - alert: CaudalDiskStalled
+        expr: max by (namespace, pod, instance) (caudal_disk_pending_seconds) > 30
+        labels: {severity: critical}
+        annotations:
+          summary: A write to the disk of {{ or $labels.pod $labels.instance }} has waited for {{ $value | humanizeDuration }}
+          description: Check the node and the volume. Producers wait, unless other brokers have taken over. See "Writes are slow" in the runbook.
       - alert: CaudalSyncSlow
         expr: histogram_quantile(0.99, sum by (namespace, pod, instance, le) (rate(caudal_fsync_seconds_bucket[5m]))) > 0.25
         for: 15m

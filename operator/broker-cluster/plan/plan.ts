@@ -204,6 +204,9 @@ function restartsFor(
     replicas: updated.length,
     marksOf,
     quorumLeader: facts.overview?.quorumLeader,
+    sick: facts.overview?.brokerProblems?.flatMap(({ broker, cause }) =>
+      cause === 'wrong-clock' ? [] : broker,
+    ),
     now: facts.now,
     updatesWaitFor: updatesWaitFor(
       cluster,

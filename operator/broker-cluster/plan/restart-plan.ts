@@ -8,6 +8,7 @@
  * - Otherwise all pods must be ready, and the outdated one with the lowest id is replaced. The leader of the metadata quorum comes last,
  *   so that it changes only once. If the store still contains a pod that was just deleted, the same pod is selected again, and its
  *   deletion by uid has no effect.
+ * - A sick or demoted broker comes before the healthy ones, which may not stop beside it. A restart may cure it.
  * - A broker that is recovering its logs is not interrupted, since a restart would only take longer.
  * - A broker whose claim is being deleted is not replaced, since that would delete its volume.
  * - Updates of ready brokers wait until they are allowed (update-permission.ts).
@@ -62,6 +63,8 @@ export interface RestartInput {
   marksOf(broker: BrokerFacts): PodMarks;
   /** Id of the leader of the metadata quorum. */
   readonly quorumLeader: number | undefined;
+  /** Ids of the brokers that are sick or demoted. */
+  readonly sick?: readonly number[] | undefined;
   readonly now: WallMs;
   /** What updates of ready brokers wait for (update-permission.ts). Empty if they are allowed. */
   readonly updatesWaitFor: string;
@@ -160,15 +163,16 @@ function waitingFor({ brokers, replicas }: RestartInput, except: BrokerFacts | u
 }
 
 export function restartPlan(input: RestartInput): RestartPlan {
-  const { quorumLeader = -1, zones } = input;
+  const { quorumLeader = -1, sick = [], zones } = input;
   const inOneZone = (left: number, right: number): boolean =>
     left === right || (zones.has(left) && zones.get(left) === zones.get(right));
   const isLeader = ({ broker }: RestartWish): number => Number(inOneZone(broker.id, quorumLeader));
+  const isSick = ({ broker }: RestartWish): number => Number(sick.includes(broker.id));
   const outdated = input.brokers
     .filter(({ pod }) => !isTerminating(pod))
     .map((broker) => ({ broker, why: whyOutdated(broker, input) }))
     .filter(({ why }) => why !== '')
-    .toSorted((left, right) => isLeader(left) - isLeader(right));
+    .toSorted((left, right) => isSick(right) - isSick(left) || isLeader(left) - isLeader(right));
   const replaceable = outdated.filter(
     ({ broker }) => !hasBegun(broker.pod) || !input.hasDeletedClaim(broker),
   );

@@ -29,6 +29,7 @@ import { allMigrationWords } from '../plan/pool-volumes.ts';
 import { classWords, deletedClaimWords, isUnbound, type RefusedVolumeChange } from '../plan/storage-plan.ts';
 import { lossSummary, restoreSummary } from './recovery-summary.ts';
 import { wrongRackWords, zoneSummary } from './zone-summary.ts';
+import { refusesWrites } from '../../../common/admin-api/broker-problem.ts';
 
 /** Problems of the executed steps. */
 export interface StepProblems {
@@ -284,8 +285,11 @@ function serviceSummary({ cluster, facts }: SummaryInput): Summary | undefined {
   return working('Starting', `Pod ${name} is not ready yet${problem}. ${outOfMemoryWords(pod)}`.trimEnd());
 }
 
-/** Problems that a ready broker reports. */
+/** Problems that a ready broker reports, or that the active controller has found. */
 function healthSummary({ facts }: SummaryInput): Summary | undefined {
+  const sick = facts.overview?.brokerProblems?.find((problem) => !refusesWrites(problem));
+  if (sick !== undefined)
+    return stalled('BrokerDegraded', `${sick.message} See "Writes are slow" in the runbook.`);
   const unhealthy = facts.brokers.find(({ identity }) => identity !== undefined && identity.health !== '');
   if (unhealthy?.identity === undefined) return undefined;
   const { id, health, restartHelps } = unhealthy.identity;
@@ -400,7 +404,16 @@ function evictionWords({ cluster, facts: { evictionHold } }: SummaryInput): stri
   return ` Node drains wait until ${ids.length === 1 ? `broker ${ids[0]} is` : `brokers ${ids.join(', ')} are`} in sync.`;
 }
 
+/** Each message names the sick brokers, because restarts, drains and scaling may wait for them. */
 export function summaryOf(input: SummaryInput): Summary {
+  const summary = mainSummary(input);
+  const unnamed = (input.facts.overview?.brokerProblems ?? [])
+    .map(({ message }) => message)
+    .filter((message) => !summary.message.includes(message));
+  return { ...summary, message: [summary.message, ...unnamed].join(' ') };
+}
+
+function mainSummary(input: SummaryInput): Summary {
   const { cluster, facts } = input;
   const { replicas, paused } = cluster.spec;
   const found = foundSummary(input);

@@ -1,6 +1,6 @@
 /**
  * Five brokers share three racks and four machines. Real clients write while each rack and each machine is killed in turn. They must go on
- * during each loss, and no acknowledged record may be lost.
+ * during each loss, and no acknowledged record may be lost. The same holds for a demotion.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -13,6 +13,7 @@ import { until } from '../../support/until.ts';
 import { mustHold } from '../../support/violation.ts';
 import { librdkafka, platformatic } from '../chaos/fleet.ts';
 import { ClusterLoad } from './load.ts';
+import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 
 /** The first letters are those of broker 1. */
 const layout = { rack: 'aaabc', machine: 'mmnop' };
@@ -67,6 +68,22 @@ describe(`five brokers in three racks, seed ${seed}`, { skip }, () => {
       await Promise.all(lost.map((id) => cluster.broker(id).start()));
       await load.untilWhole();
     });
+
+  test('writers go on while a broker is demoted, and a second rack cannot be', {
+    timeout: 5 * patienceMs,
+  }, async () => {
+    const caudal = caudalFor(cluster.bootstrap);
+    const answerOf = async (verb: string): Promise<unknown> =>
+      JSON.parse(await succeeds(caudal, ['broker', verb, '4', '-o', 'json']));
+    await load.untilWhole();
+    assert.deepEqual(await answerOf('demote'), { broker: 4, demoted: true });
+    await load.untilPartitions(({ leader, isr }) => leader > 0 && !isr.includes(4));
+    await load.untilAllProgress();
+    await failsWith(caudal, { code: 1, message: /INVALID_REQUEST/ }, ['broker', 'demote', '5']);
+    assert.deepEqual(await answerOf('undemote'), { broker: 4, demoted: false });
+    await load.untilWhole();
+    await load.untilAllProgress();
+  });
 
   test('every acknowledged record is there, with the same offset and the same bytes', {
     timeout: 5 * patienceMs,

@@ -159,6 +159,27 @@ test('while a broker hangs, no page waits for it; an open page recovers', async 
   await untilWhole(open);
 });
 
+test('a demoted broker is marked, and named with the cause', async (context) => {
+  const mark = (value: string): Promise<void> =>
+    alterConfigs(
+      client,
+      { type: 'broker', name: '3' },
+      { set: new Map([['broker.demoted', value]]), remove: [] },
+    );
+  await cluster.untilReplicated();
+  await client.retry(() => mark('true'));
+  const page = await newPage(browser, context);
+  const sentence = page.getByText('Broker 3 has been marked by an administrator, and is demoted.');
+  await page.goto(api.url);
+  await sentence.first().waitFor();
+  await page.goto(`${api.url}brokers`);
+  await row(page, 3, 'Demoted').waitFor();
+  await sentence.waitFor();
+  await page.getByRole('row', { name: 'Broker 3 Its broker is demoted.' }).first().waitFor();
+  await client.retry(() => mark('false'));
+  await untilWhole(page);
+});
+
 // A drained broker also leaves the quorum, so this test is the last.
 test('a broker that drains is marked', async (context) => {
   await setDraining(client, 3, true);

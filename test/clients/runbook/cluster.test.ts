@@ -121,6 +121,29 @@ scenario('One rack or machine would stop writes', async (page) => {
   assert.match(await metricsOf(one), /^caudal_cluster_stopping_losses\{avoidable="false"\} 1$/m);
 });
 
+scenario('Writes are slow', async (page) => {
+  const named = /Broker 3 has been marked by an administrator, and is demoted\.\n/;
+  await untilHealthy();
+  assert.equal(await succeed(one, 'caudal broker demote 3 --dry-run'), 'Broker 3 would be demoted.\n');
+  assert.equal(await page.run(one, 'caudal broker demote ID', { ID: 3 }), 'Broker 3 is demoted.\n');
+  await untilStatus(
+    page,
+    /\n +3 .* demoted [^]*\nBroker 3 has been marked[^]*\npair +0 +under-replicated +1 /,
+  );
+  assert.match(await page.fail(one, 'caudal check stop ID', { ID: 1 }), named);
+  await eventually(() => page.run(one, 'caudal check stop ID', { ID: 3 }));
+  const metrics = 'caudal check metrics caudal_fsync caudal_disk_pending caudal_event_loop';
+  assert.match(await page.run(one, metrics), /^caudal_disk_pending_seconds/m);
+
+  // The demotion outlasts a restart, and the broker becomes ready although it joins no ISR.
+  await three.stop();
+  await three.start();
+  await eventually(async () => assert.match(await succeed(three, 'caudal check ready'), named));
+  assert.equal((await fetch(`http://${three.admin}/livez`)).status, 200);
+  await page.run(one, 'caudal broker undemote ID', { ID: 3 });
+  await untilHealthy();
+});
+
 scenario('Under-replicated for a long time', async (page) => {
   await three.stop();
   await untilStatus(page, /\npair +0 +under-replicated +1 +3,1 +1\n/);
@@ -286,6 +309,7 @@ scenario(
     await eventually(async () =>
       assert.match(await succeed(one, 'caudal topic describe moved'), /Leader: 1\tReplicas: 3,1\tIsr: 1\t/),
     );
+    await untilStatus(page, /\nBroker 3 has a full disk, and is demoted\.\n/);
     assert.equal(await page.run(one, 'caudal broker drain ID', { ID: 3 }), 'Broker 3 is empty.\n');
     assert.equal((await valuesOf(one, 'moved')).length, 2);
     await rm(join(disk, 'filler'));

@@ -115,3 +115,39 @@ test('an alert names its broker by the pod, or else by the address', options, as
     },
   ]);
 });
+
+test(
+  'a sick broker fires one alert with its cause, and so does a sync that never ends',
+  options,
+  (context) => {
+    const causes = ['slow-disk', 'stalled-disk', 'unreachable', 'bad-link', 'wrong-clock'];
+    const finding = (cause: string, values = '1x70'): object[] =>
+      ['a', 'b'].map((instance) => ({
+        series: `caudal_broker_sick{instance="${instance}",sick_broker="3",cause="${cause}"}`,
+        values,
+      }));
+    const { description } = rules.find(({ alert }) => alert === 'CaudalBrokerSick')!.annotations;
+    const alerts = causes.map((cause) => ({
+      exp_labels: { severity: 'warning', sick_broker: '3', cause },
+      exp_annotations: { summary: `Broker 3 is sick: ${cause}`, description },
+    }));
+    return assertRulesBehave(context, file, [
+      {
+        interval: '1m',
+        input_series: [...causes, 'full-disk'].flatMap((cause) => finding(cause)),
+        alert_rule_test: [{ eval_time: '2m', alertname: 'CaudalBrokerSick', exp_alerts: alerts }],
+      },
+      {
+        name: 'a short sickness fires nothing, and a demotion by hand only after an hour',
+        interval: '1m',
+        input_series: [...finding('slow-disk', '1 stale'), ...finding('manual')],
+        promql_expr_test: [firing(0, []), firing(59, []), firing(61, ['alertname="CaudalBrokerDemoted"'])],
+      },
+      {
+        interval: '1m',
+        input_series: [{ series: 'caudal_disk_pending_seconds{instance="a"}', values: '0 5 65' }],
+        promql_expr_test: [firing(1, []), firing(2, ['alertname="CaudalDiskStalled",instance="a"'])],
+      },
+    ]);
+  },
+);

@@ -23,6 +23,7 @@ import {
 } from '../../../operator/runtime/resources.ts';
 import {
   administrator,
+  brokers,
   Cluster,
   complaints,
   makeNamespace,
@@ -298,7 +299,9 @@ test('deletion of a cluster leaves only its volume, and with deletionPolicy Dele
   await until('nothing is left', async () => (await left('gone')).length === 0);
 });
 
-test('a pool joins a cluster, and the broker outside of it leaves', { skip }, async () => {
+test('a pool joins a cluster, and the broker outside of it leaves; a condition names a sick broker', {
+  skip,
+}, async (context) => {
   await makeNamespace('moving');
   const cluster = new Cluster('moving');
   // The simulated brokers of all clusters know each other, and the others have the id 1.
@@ -311,6 +314,11 @@ test('a pool joins a cluster, and the broker outside of it leaves', { skip }, as
   await cluster.edit({ replicas: 0 });
   await until('broker 2 has left', async () => (await ids()) === '3,4');
   await cluster.becomes('True Serving');
+  brokers.slowDisks.add(4);
+  context.after(() => brokers.slowDisks.clear());
+  await cluster.becomes('False BrokerDegraded');
+  const { status } = await cluster.read();
+  assert.match(conditionOf(status?.conditions, 'Ready')?.message ?? '', /^Broker 4 has a slow disk/);
 });
 
 test('a namespace with a cluster in it can be deleted at any moment', { skip }, async () => {

@@ -1,5 +1,5 @@
-// `caudal broker drain` and `undrain`, on a broker that has no others to take its replicas. test/sim/balance drains a broker of a
-// cluster.
+// `caudal broker drain`, `demote` and their reverses, on a broker that has no others. test/sim/balance drains
+// a broker of a cluster, and test/clients/cluster demotes one.
 
 import { after, before, test } from 'node:test';
 
@@ -24,4 +24,11 @@ test('drain names the topics that no other broker can take, and ends when there 
   await failsWith(caudal, { code: 1, message }, ['broker', 'drain', '1']);
   assert.equal(await succeeds(caudal, ['broker', 'undrain', '1']), 'Broker 1 takes replicas again.\n');
   await failsWith(caudal, { code: 1, message: /no such broker is registered/ }, ['broker', 'drain', '7']);
+});
+
+test('demote refuses the only broker and an unknown one, and undemote has nothing to do', async () => {
+  await failsWith(caudal, { code: 1, message: /broker 1 is the only broker/ }, ['broker', 'demote', '1']);
+  await failsWith(caudal, { code: 1, message: /there is no broker 7/ }, ['broker', 'demote', '7']);
+  assert.equal(await succeeds(caudal, ['broker', 'undemote', '1']), 'Broker 1 may lead partitions again.\n');
+  assert.equal(await succeeds(caudal, ['broker', 'list', '-o', 'name']), '1\n');
 });

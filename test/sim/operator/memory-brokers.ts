@@ -74,6 +74,9 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   losses = '';
   /** Ids of running brokers that are in sync with no partition, as with a full disk. They may stop at any time. */
   readonly outOfSync: Set<number> = new Set();
+  /** Ids of the brokers that the controller has demoted for a slow disk. */
+  readonly slowDisks: Set<number> = new Set();
+  #syncMs = 300;
   /** Returns the reason why the broker with this id is not ready; empty if it is ready. */
   unreadiness: (id: number) => string = () => '';
   /** Settings that the brokers reject in a check, as those of an older release do. */
@@ -227,6 +230,14 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
       topicsAtMax: ['orders'],
       unreplicatedTopics: this.unreplicatedTopics,
       ...(this.stoppingLosses && { stoppingLosses: this.stoppingLosses }),
+      brokerProblems: Array.from(this.slowDisks, (broker) => ({
+        broker,
+        cause: 'slow-disk',
+        isDemoted: true,
+        forMs: 0,
+        message: `Broker ${broker} has a slow disk, and is demoted.`,
+        detail: `A sync takes ${this.#syncMs++} ms.`,
+      })),
       brokers: [...this.registered].map((id) => {
         const volume = this.#volumeOf(id);
         const draining = volume?.altered.get('broker.drain') === 'true';

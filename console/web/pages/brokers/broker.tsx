@@ -13,7 +13,7 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { DiskBar } from '../overview/disks.tsx';
 import { MovesCard } from '../overview/moves.tsx';
 import { SettingDescription, SettingValue } from '../settings/value.tsx';
-import { addressOf, BrokerState, OutOfSyncCard } from './parts.tsx';
+import { addressOf, BrokerState, OutOfSyncCard, ProblemNotices } from './parts.tsx';
 
 const sources = { start: 'At the start', cluster: 'For all brokers', broker: 'For this broker' };
 
@@ -141,6 +141,7 @@ export default function Broker({ params }: PageProps): JSX.Element {
               gaps={detail.gaps}
               missing="Disks and settings are missing for each broker that does not answer."
             />
+            <ProblemNotices brokers={[detail.broker]} />
             {detail.broker.isDraining && (
               <Notice title="This broker is draining">
                 Its replicas move to the other brokers, and it gets no new ones.

@@ -11,7 +11,7 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { DiskBar } from '../overview/disks.tsx';
 import { MovesCard } from '../overview/moves.tsx';
 import { numberColumn, unitColumn } from '../topics/columns.ts';
-import { addressOf, BrokerLink, BrokerState, OutOfSyncCard } from './parts.tsx';
+import { addressOf, BrokerLink, BrokerState, OutOfSyncCard, ProblemNotices } from './parts.tsx';
 import { StoppingLosses } from './stopping-losses.tsx';
 
 const logBytesOf = ({ disks }: BrokerSummary): number | undefined =>
@@ -108,6 +108,7 @@ export default function Brokers(): JSX.Element {
               gaps={gaps}
               missing="Disks and settings are missing for each broker that does not answer."
             />
+            <ProblemNotices brokers={brokers} />
             <Card flush>
               <Table label="Brokers" rows={brokers} columns={columns} rowKey={({ id }) => id} />
             </Card>

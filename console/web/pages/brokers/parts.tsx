@@ -6,8 +6,10 @@ import { path } from '../../data/api.ts';
 import { Link } from '../../shell/router.tsx';
 import { formatByteRate, formatCount, sameByteUnit } from '../../ui/format.ts';
 import { Badge, Card } from '../../ui/layout.tsx';
+import { Notice } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { unitColumn } from '../topics/columns.ts';
+import { brokerProblemText } from '../../../../common/admin-api/broker-problem.ts';
 
 export const BrokerLink = ({ id }: { id: number }): JSX.Element => (
   <Link to={path`/brokers/${id}`}>{`Broker ${id}`}</Link>
@@ -16,10 +18,26 @@ export const BrokerLink = ({ id }: { id: number }): JSX.Element => (
 export const addressOf = ({ host, port }: BrokerSummary): string | undefined =>
   host === undefined ? undefined : `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
-export function BrokerState({ broker: { state, isDraining } }: { broker: BrokerSummary }): JSX.Element {
+const isDemoted = ({ problems = [] }: BrokerSummary): boolean => problems.some((one) => one.isDemoted);
+
+export function BrokerState({ broker }: { broker: BrokerSummary }): JSX.Element {
+  const { state, isDraining, problems = [] } = broker;
   if (state !== 'active') return <Badge tone="bad">{state === 'fenced' ? 'Down' : 'No answer'}</Badge>;
+  if (problems.length > 0) return <Badge tone="warn">{isDemoted(broker) ? 'Demoted' : 'Sick'}</Badge>;
   return isDraining ? <Badge tone="warn">Draining</Badge> : <Badge tone="good">Active</Badge>;
 }
+
+export const ProblemNotices = ({ brokers }: { brokers: readonly BrokerSummary[] }): JSX.Element => (
+  <>
+    {brokers
+      .flatMap(({ problems = [] }) => problems)
+      .map((problem) => (
+        <Notice key={problem.message} tone="warn">
+          {brokerProblemText(problem)}
+        </Notice>
+      ))}
+  </>
+);
 
 const causes: Readonly<Record<OutOfSyncReplica['cause'], string>> = {
   'broker-down': 'Its broker is down.',
@@ -30,8 +48,9 @@ const causes: Readonly<Record<OutOfSyncReplica['cause'], string>> = {
   behind: 'It has not caught up with the leader.',
 };
 
-const reasonOf = ({ cause, throttleBytesPerSecond: rate }: OutOfSyncReplica): string =>
-  causes[cause] + (rate === undefined ? '' : ` Copying is throttled to ${formatByteRate(Number(rate))}.`);
+const reasonOf = ({ cause, isBrokerDemoted, throttleBytesPerSecond: rate }: OutOfSyncReplica): string =>
+  (isBrokerDemoted ? 'Its broker is demoted.' : causes[cause]) +
+  (rate === undefined ? '' : ` Copying is throttled to ${formatByteRate(Number(rate))}.`);
 
 const columns: readonly Column<OutOfSyncReplica>[] = [
   {

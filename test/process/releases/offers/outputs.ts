@@ -21,6 +21,7 @@ export const notSampled: Readonly<Record<string, string>> = {
   'cluster check-move': 'it needs Apache Kafka; test/clients/cli/check-move.test.ts checks its fields',
   'broker drain': 'it needs a second broker',
   'check stop': 'it fails for a single broker, and prints the answer of GET /v1/safety/stop',
+  'broker demote': 'it needs a second broker, and prints the fields of broker undemote',
   'broker unregister': 'it needs a second broker',
   'transaction find-hanging': 'it needs a transaction that its coordinator has lost',
   'transaction abort-hanging': 'it needs a transaction that its coordinator has lost',
@@ -219,6 +220,8 @@ export async function jsonOffers(broker: CaudalPeer, commands: Offers): Promise<
     await samples.take(command);
   await samples.take('feature set', 'group.version 1');
   await samples.take('broker undrain', '1');
+  await samples.take('broker undemote', '1');
+  await samples.take('broker list');
   await sampleAdministration(samples, broker.admin);
   await samples.take('acl allow', 'ada --topic orders --operation read');
   await samples.take('acl deny', 'ada --topic orders --operation write');

@@ -1,0 +1,19 @@
+/** `caudal broker list`: the part of the cluster's status that is about brokers. */
+import { clusterStatus } from '../../client/admin/cluster-status.ts';
+import type { Cluster } from '../../client/cluster.ts';
+import { brokersText } from '../cluster/status-text.ts';
+import { type OutputForm, render } from '../terminal/render.ts';
+
+export async function listCommand(cluster: Cluster, output: OutputForm): Promise<void> {
+  const status = await clusterStatus(cluster);
+  const { brokers, brokerProblems = [] } = status;
+  const text = await render(output, {
+    value: brokers.map((one) => ({
+      ...one,
+      problems: brokerProblems.filter(({ broker }) => broker === one.id),
+    })),
+    names: () => brokers.map(({ id }) => String(id)),
+    text: () => brokersText(status),
+  });
+  process.stdout.write(text);
+}
