@@ -65,7 +65,7 @@ export async function demoteCommand(cluster: Cluster, id: number, options: Demot
   const problems = await problemsWhen(cluster, id, hasEffect);
   const undo = `\`caudal broker undemote ${id}\``;
   if (!hasEffect(problems)) {
-    const reason = problems.find(isManual)?.message ?? 'The active controller may be older than 0.4.0.';
+    const reason = problems.find(isManual)?.message ?? 'The active controller may not run Caudal 0.4.0 yet.';
     throw new CommandError(`the demotion is stored, but has no effect yet. ${reason} ${undo} withdraws it`);
   }
   await print(output, { broker: id, demoted: true }, `Broker ${id} is demoted.\n`);

@@ -1202,6 +1202,42 @@ spec:
             severity: warning
             team: data
         -
+          alert: CaudalBrokerSick
+          annotations:
+            description: Repair its disk, network or clock, and restart no other broker meanwhile.
+              `caudal cluster status` has the details. See "Writes are slow" in the runbook.
+            summary: 'Broker {{ $labels.sick_broker }} is sick: {{ $labels.cause }}'
+          expr: max by (namespace, job, caudal_dev_cluster, sick_broker, cause) (caudal_broker_sick{cause!~"manual|full-disk|failed-disk"})
+            == 1
+          for: 1m
+          labels:
+            severity: warning
+            team: data
+        -
+          alert: CaudalBrokerDemoted
+          annotations:
+            description: Its partitions have one in-sync replica fewer. Run `caudal broker undemote
+              ID` when the broker is healthy.
+            summary: An administrator demoted broker {{ $labels.sick_broker }} more than an
+              hour ago
+          expr: max by (namespace, job, caudal_dev_cluster, sick_broker) (caudal_broker_sick{cause="manual"})
+            == 1
+          for: 1h
+          labels:
+            severity: warning
+            team: data
+        -
+          alert: CaudalDiskStalled
+          annotations:
+            description: Check the node and the volume. Producers wait, unless other brokers
+              have taken over. See "Writes are slow" in the runbook.
+            summary: A write to the disk of {{ or $labels.pod $labels.instance }} has waited
+              for {{ $value | humanizeDuration }}
+          expr: max by (namespace, pod, instance) (caudal_disk_pending_seconds) > 30
+          labels:
+            severity: critical
+            team: data
+        -
           alert: CaudalWriteAheadFileNearlyFull
           annotations:
             description: Checkpoints are too slow to free it. When it is full, writes wait.

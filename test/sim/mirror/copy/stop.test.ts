@@ -25,16 +25,20 @@ for (const [pending, cutMs] of [
     },
   );
 
-copyStory('a broker stops while a copied offset waits for its followers', async ({ clusters, source, target }) => {
-  await startMirror(clusters, { 'caudal.sync.interval.ms': '1000' });
-  await commit(source, 5);
-  await untilOffset(target, 5);
-  await target.admin.move([1, 2, 3], '__consumer_offsets');
-  await target.admin.move([target.partition('__consumer_offsets').leader]);
-  const { leader } = target.partition('__consumer_offsets');
-  const offsets = target.leader('__consumer_offsets')!;
-  target.kill(...[1, 2, 3].filter((id) => id !== leader));
-  await commit(source, 7);
-  await target.until(() => offsets.stored.log.logEndOffset > offsets.highWatermark);
-  await target.stop(leader);
-}, { target: { brokers: 3 } });
+copyStory(
+  'a broker stops while a copied offset waits for its followers',
+  async ({ clusters, source, target }) => {
+    await startMirror(clusters, { 'caudal.sync.interval.ms': '1000' });
+    await commit(source, 5);
+    await untilOffset(target, 5);
+    await target.admin.move([1, 2, 3], '__consumer_offsets');
+    await target.admin.move([target.partition('__consumer_offsets').leader]);
+    const { leader } = target.partition('__consumer_offsets');
+    const offsets = target.leader('__consumer_offsets')!;
+    target.kill(...[1, 2, 3].filter((id) => id !== leader));
+    await commit(source, 7);
+    await target.until(() => offsets.stored.log.logEndOffset > offsets.highWatermark);
+    await target.stop(leader);
+  },
+  { target: { brokers: 3 } },
+);
