@@ -7,7 +7,18 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLongForm } from '../../support/length.ts';
 import { SickCluster, skipWithoutSickMachines } from '../../support/sickness/sick-cluster.ts';
-import * as sicknesses from '../../support/sickness/sicknesses.ts';
+import {
+  badLink,
+  clockAhead,
+  clockBehind,
+  lossyLinks,
+  narrowLinks,
+  type Sickness,
+  slowDisk,
+  stalledDisk,
+  unreachable,
+  unreachableAfterRestart,
+} from '../../support/sickness/sicknesses.ts';
 import { untilPasses } from '../../support/until.ts';
 import { problemsOf } from './problems.ts';
 
@@ -37,7 +48,7 @@ describe('one sick broker of three', { skip: await skipWithoutSickMachines() }, 
     await untilPasses(async () => assert.deepEqual(await problemsOf(cluster, 1), []), polling);
   }
 
-  function testDemotion(what: string, sickness: sicknesses.Sickness, cause: string): void {
+  function testDemotion(what: string, sickness: Sickness, cause: string): void {
     test(`the controller ${what}: it leaves all in-sync sets, and returns after the cure`, async () => {
       const id = await cluster.controllerId();
       await sickness(cluster, id);
@@ -51,18 +62,15 @@ describe('one sick broker of three', { skip: await skipWithoutSickMachines() }, 
     });
   }
 
-  testDemotion('has a slow disk', sicknesses.slowDisk, 'slow-disk');
-  testDemotion('has a stalled disk', sicknesses.stalledDisk, 'stalled-disk');
-  testDemotion('is not reached by its followers', sicknesses.unreachable, 'unreachable');
-  if (isLongForm)
-    testDemotion('is not reached after a restart', sicknesses.unreachableAfterRestart, 'unreachable');
+  testDemotion('has a slow disk', slowDisk, 'slow-disk');
+  testDemotion('has a stalled disk', stalledDisk, 'stalled-disk');
+  testDemotion('is not reached by its followers', unreachable, 'unreachable');
+  if (isLongForm) testDemotion('is not reached after a restart', unreachableAfterRestart, 'unreachable');
 
-  for (const name of isLongForm
-    ? (['badLink', 'lossyLinks', 'narrowLinks'] as const)
-    : (['badLink'] as const))
-    test(`${name}: writes stop waiting for some replica, and go on`, async () => {
+  for (const sickness of isLongForm ? [badLink, lossyLinks, narrowLinks] : [badLink])
+    test(`${sickness.name}: writes stop waiting for some replica, and go on`, async () => {
       const id = await cluster.controllerId();
-      await sicknesses[name](cluster, id);
+      await sickness(cluster, id);
       await untilPasses(async () => {
         const partitions = await cluster.placements(cluster.others(id)[1]!);
         assert.ok(
@@ -74,10 +82,10 @@ describe('one sick broker of three', { skip: await skipWithoutSickMachines() }, 
       await recover();
     });
 
-  for (const name of ['clockAhead', 'clockBehind'] as const)
-    test(`${name}: the status names the broker, and writes go on`, async () => {
+  for (const sickness of [clockAhead, clockBehind])
+    test(`${sickness.name}: the status names the broker, and writes go on`, async () => {
       const id = await cluster.controllerId();
-      await sicknesses[name](cluster, id);
+      await sickness(cluster, id);
       await untilNamed(id, 'wrong-clock');
       // Two passes of retention.
       await sleep(4_000);

@@ -17,6 +17,8 @@ export interface Write {
   readonly partition: number;
   readonly plannedAt: number;
   readonly ackedAt?: number;
+  /** Only after `readInGroup`. */
+  readonly readAt?: number;
 }
 
 export interface Audit {
@@ -43,6 +45,15 @@ export class TimedWriter {
 
   static async start(bootstrap: string, load: WriterLoad): Promise<TimedWriter> {
     return new TimedWriter(await pythonInterpreter(), bootstrap, load);
+  }
+
+  /** Starts a consumer group. The audit then also waits until it has read and committed all records. */
+  async readInGroup(): Promise<void> {
+    const since = Date.now();
+    await this.#process.ask({ name: 'read' }, patienceMs);
+    const reads = async (): Promise<boolean> =>
+      (await this.writesSince(since)).some(({ readAt }) => readAt !== undefined);
+    await until('the group reads', reads, { pauseMs: 300 });
   }
 
   async writesSince(since: number): Promise<Write[]> {

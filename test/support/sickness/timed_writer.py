@@ -9,7 +9,7 @@ import sys
 import threading
 import time
 
-from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, TopicPartition
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, KafkaException, Producer, TopicPartition
 
 bootstrap, topic = sys.argv[1:3]
 partitions, rate, record_bytes = map(int, sys.argv[3:])
@@ -17,6 +17,7 @@ producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True}
 records = []
 errors = []
 ending = threading.Event()
+groups = []
 
 
 def now_ms():
@@ -38,10 +39,26 @@ def write():
         while (left := planned - now_ms()) > 0:
             producer.poll(max(left, 1) / 1000)
         if ending.is_set():
+            producer.flush()
             return
         records.append({"partition": number % partitions, "plannedAt": planned})
         value = str(number).ljust(record_bytes)
         producer.produce(topic, value, partition=number % partitions, on_delivery=on_delivery)
+
+
+def read_in_group():
+    """Ends when it has read and committed all acknowledged records."""
+    consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "bystander", "auto.offset.reset": "earliest"})
+    consumer.subscribe([topic])
+    while writing.is_alive() or any("ackedAt" in one and "readAt" not in one for one in records):
+        message = consumer.poll(0.1)
+        if message is not None and message.error() is None:
+            records[int(message.value())].setdefault("readAt", now_ms())
+    try:
+        consumer.commit(offsets=consumer.position(consumer.assignment()), asynchronous=False)
+    except KafkaException as error:
+        errors.append(str(error))
+    consumer.close()
 
 
 def stored_offsets():
@@ -62,7 +79,8 @@ def stored_offsets():
 def audit():
     ending.set()
     writing.join()
-    producer.flush()
+    for group in groups:
+        group.join()
     found = stored_offsets()
     acked = [(number, one["offset"]) for number, one in enumerate(records) if "ackedAt" in one]
     return {
@@ -81,6 +99,10 @@ for line in sys.stdin:
     command = json.loads(line)
     if command["name"] == "audit":
         answer = audit()
+    elif command["name"] == "read":
+        groups.append(threading.Thread(target=read_in_group, daemon=True))
+        groups[-1].start()
+        answer = None
     else:
         answer = [dict(one) for one in list(records) if one["plannedAt"] >= command["since"]]
     print(json.dumps({"id": command["id"], "answer": answer}), flush=True)
