@@ -8,13 +8,12 @@ import { ConfigCache } from '../config/config-cache.ts';
 import { configResourceType } from '../metadata/configs.ts';
 import { registeredFeatures, supportedFeatures } from '../metadata/features.ts';
 import { needFor } from './demotion-safety.ts';
-import type { HealthReport } from './health-report.ts';
 import { emptyVerdict } from './health-verdict.ts';
 import { type HealthJudgement, judgeHealth } from './judge-health.ts';
 import type { ReceivedReport } from './symptoms.ts';
 
 /** Gets the time since the step began. Undefined: the broker sends nothing. */
-type Condition = (ms: number) => Partial<HealthReport> | undefined;
+type Condition = (ms: number) => Partial<ReceivedReport> | undefined;
 
 const syncing =
   (syncMs: number, idleMs = 0): Condition =>
@@ -52,6 +51,7 @@ class JudgedCluster extends ClusterFixture {
       const links = ids.map((broker) => ({ broker, silentMs: 0 }));
       const healthy = {
         at: now,
+        heardSince: 0,
         awakeMs: now,
         disk: { pendingMs: 0, syncMs: 2, idleMs: 0 },
         links,
@@ -105,6 +105,11 @@ const cases: readonly (readonly [string, Record<number, Condition>, string])[] =
   ['a broker without any link', { 1: without(2, 3), 2: without(1), 3: without(1) }, '1 unreachable demoted'],
   ['a broker that has just woken', { 1: () => ({ awakeMs: 500 }), 2: without(1), 3: without(1) }, ''],
   ['a paused broker', { 1: (ms) => (ms < 500 ? {} : undefined), 2: without(1), 3: without(1) }, ''],
+  [
+    'a broker whose cut has just ended',
+    { 1: (ms) => (ms < 4_500 ? undefined : { ...without(2, 3)(ms), heardSince: 4_500 }) },
+    '',
+  ],
   ['one bad link', { 1: without(2) }, '1 bad-link reported'],
   [
     'a network without links',

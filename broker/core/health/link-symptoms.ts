@@ -15,6 +15,8 @@ export interface SilentLink {
 const cutMs = 2_000;
 /** Longer than `cutMs`, so that a culprit is found first. */
 const badLinkMs = 3_000;
+/** When a broker is heard again, its other links may just have healed too. The probes notice that in this time. */
+const healingMs = 1_100;
 
 export function silentLinks(reports: readonly ReceivedReport[], now: number): SilentLink[] {
   const silent: SilentLink[] = [];
@@ -24,7 +26,8 @@ export function silentLinks(reports: readonly ReceivedReport[], now: number): Si
       if (to === undefined) continue;
       const start = Math.max(from.at - silentMs, from.at - from.awakeMs, to.at - to.awakeMs);
       const end = Math.min(from.at, to.at);
-      silent.push({ from: from.broker, to: broker, provenMs: now - end > freshMs ? 0 : end - start });
+      const isCurrent = now - end <= freshMs && end - Math.max(from.heardSince, to.heardSince) >= healingMs;
+      silent.push({ from: from.broker, to: broker, provenMs: isCurrent ? end - start : 0 });
     }
   return silent;
 }

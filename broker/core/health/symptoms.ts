@@ -8,6 +8,8 @@ export interface ReceivedReport extends HealthReport {
   readonly broker: BrokerId;
   /** Monotonic time of its arrival at the active controller. */
   readonly at: number;
+  /** The reports of this broker have arrived without a gap since then. */
+  readonly heardSince: number;
 }
 
 export type Symptom = Pick<HealthFinding, 'broker' | 'cause' | 'measuredMs' | 'usualMs' | 'peers'>;

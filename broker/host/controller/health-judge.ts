@@ -38,6 +38,7 @@ interface LastHeartbeat {
   readonly wantShutDown: boolean;
 }
 
+const gapMs = 1_000;
 const noJudgement: HealthJudgement = { ...emptyVerdict, histories: new Map() };
 
 export class HealthJudge {
@@ -90,7 +91,9 @@ export class HealthJudge {
     const image = metadata.image();
     const broker = brokerId(request.brokerId);
     const sent = reportIn(request.unknownTags);
-    const report = sent && { ...sent, broker, at: now };
+    const last = this.#heartbeats.get(broker)?.report;
+    const heardSince = last !== undefined && now - last.at <= gapMs ? last.heardSince : now;
+    const report = sent && { ...sent, broker, at: now, heardSince };
     if (report !== undefined && !this.#heartbeats.has(broker)) this.#inherit(report);
     this.#heartbeats.set(broker, { report, wantShutDown: request.wantShutDown });
     for (const id of this.#heartbeats.keys()) if (!image.brokers.has(id)) this.#heartbeats.delete(id);
@@ -126,7 +129,15 @@ export class HealthJudge {
     const reports = [...running].flatMap((id) => this.#heartbeats.get(id)?.report ?? []);
     // A separate controller sends no heartbeats.
     if (!metadata.image().brokers.has(broker))
-      reports.push({ broker, at, awakeMs: 0, disk: health.disk?.report(), links: [], findings: [] });
+      reports.push({
+        broker,
+        at,
+        heardSince: at,
+        awakeMs: 0,
+        disk: health.disk?.report(),
+        links: [],
+        findings: [],
+      });
     return reports;
   }
 

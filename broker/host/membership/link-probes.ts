@@ -20,7 +20,7 @@ export interface LinkProbesOptions {
   readonly tasks: Tasks;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly brokerId: BrokerId;
-  readonly peers: (purpose: string) => Pick<BrokerPeers, 'call' | 'close'>;
+  readonly peers: (purpose: string) => BrokerPeers;
 }
 
 interface ProbedLink {
@@ -30,13 +30,14 @@ interface ProbedLink {
   silentSince: number | undefined;
   sentAt: number;
   answeredAt: number;
-  isWaiting: boolean;
+  idle: BrokerPeers | undefined;
+  readonly waiting: Set<BrokerPeers>;
 }
 
-const lateFetchMs = 250;
+const lateMs = 200;
 /** Most names are right by then, and the balancer has not given the leaderships back yet. */
 const restartMs = steadyMs - 8_000;
-const pauseMs = 200;
+const pauseMs = 400;
 const timeoutMs = 3_000;
 /** A probe gets this time for its answer. */
 const answerMs = 1_000;
@@ -46,7 +47,6 @@ export class LinkProbes {
   readonly #links = new Map<BrokerId, ProbedLink>();
   /** The last process of each broker, and the time of its one probe. */
   readonly #processes = new Map<BrokerId, { readonly epoch: number; probeAt: number }>();
-  #peers: Pick<BrokerPeers, 'call' | 'close'> | undefined;
 
   constructor(options: LinkProbesOptions) {
     this.#options = options;
@@ -57,7 +57,7 @@ export class LinkProbes {
     const { metadata, brokerId, ports, tasks } = this.#options;
     const { brokers } = metadata.image();
     const now = ports.clock.monotonic();
-    const late = fetches.filter(({ silentMs }) => silentMs >= lateFetchMs).map(({ broker }) => broker);
+    const late = fetches.filter(({ silentMs }) => silentMs >= lateMs).map(({ broker }) => broker);
     const wanted = new Set(
       probedBrokers.includes(brokerId)
         ? brokers.keys()
@@ -65,7 +65,7 @@ export class LinkProbes {
     );
     for (const [id, { brokerEpoch, silentSince }] of this.#links)
       if (brokers.get(id)?.epoch !== brokerEpoch || (!wanted.has(id) && silentSince === undefined))
-        this.#links.delete(id);
+        this.#forget(id);
       else wanted.add(id);
     for (const id of wanted) {
       const broker = brokers.get(id);
@@ -74,9 +74,8 @@ export class LinkProbes {
       this.#links.set(id, link);
       // A fenced broker may be dead. If it returns, its silence counts anew.
       if (broker.fenced) link.silentSince = Infinity;
-      else if (!link.isWaiting && now - link.sentAt >= pauseMs) tasks.run(() => this.#send(id, link));
+      else if (now - link.sentAt >= pauseMs) tasks.run(() => this.#send(id, link));
     }
-    if (this.#links.values().every(({ silentSince }) => silentSince === Infinity)) this.#disconnect();
   }
 
   *#restarted(now: number): Generator<BrokerId> {
@@ -93,24 +92,25 @@ export class LinkProbes {
     }
   }
 
+  /** A probe never queues behind another one: after a cut, TCP's back-off keeps an old connection silent. */
   async #send(to: BrokerId, link: ProbedLink): Promise<void> {
     const { clock } = this.#options.ports;
-    this.#peers ??= this.#options.peers('probes');
-    link.isWaiting = true;
+    const connection = link.idle ?? this.#options.peers('probes');
+    link.idle = undefined;
+    link.waiting.add(connection);
     link.sentAt = clock.monotonic();
     link.silentSince = Math.min(link.silentSince ?? Infinity, link.sentAt);
+    const call = { request: apiVersionsRequest(peerSoftware), timeoutMs, negotiates: true };
     try {
-      await this.#peers.call(to, apiVersionsApi, {
-        request: apiVersionsRequest(peerSoftware),
-        timeoutMs,
-        negotiates: true,
-      });
+      await connection.call(to, apiVersionsApi, call);
       link.silentSince = undefined;
       link.answeredAt = clock.monotonic();
+      link.idle ??= connection;
     } catch (error) {
       if (!isPeerFailure(error)) throw error;
     }
-    link.isWaiting = false;
+    link.waiting.delete(connection);
+    if (link.idle !== connection) connection.close();
   }
 
   report(fetches: readonly LinkReport[]): LinkReport[] {
@@ -118,7 +118,7 @@ export class LinkProbes {
     return [...this.#links].flatMap(([broker, { silentSince, answeredAt }]) => {
       if (silentSince === undefined || now - answeredAt < answerMs) return { broker, silentMs: 0 };
       const probedMs = now - silentSince;
-      if (probedMs < pauseMs) return [];
+      if (probedMs < lateMs) return [];
       const fetchMs = fetches.find((fetch) => fetch.broker === broker)?.silentMs ?? probedMs;
       // The fetches may know that the silence began earlier. Or they work, and only new connections fail.
       const silentMs = Math.min(fetchMs, probedMs < answerMs ? probedMs : now - answeredAt);
@@ -128,13 +128,13 @@ export class LinkProbes {
 
   /** Ends all probes, until the next call of `probe`. */
   clear(): void {
-    this.#links.clear();
-    this.#disconnect();
+    for (const id of this.#links.keys()) this.#forget(id);
   }
 
-  #disconnect(): void {
-    this.#peers?.close();
-    this.#peers = undefined;
+  #forget(id: BrokerId): void {
+    const { idle, waiting } = this.#links.get(id)!;
+    for (const connection of [idle, ...waiting]) connection?.close();
+    this.#links.delete(id);
   }
 }
 
@@ -143,5 +143,6 @@ const newLink = (brokerEpoch: number): ProbedLink => ({
   silentSince: undefined,
   sentAt: -Infinity,
   answeredAt: -Infinity,
-  isWaiting: false,
+  idle: undefined,
+  waiting: new Set(),
 });
