@@ -1,5 +1,6 @@
 /** Checks of what the clients have seen. Each returns its problems. None knows how the brokers judge each other. */
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import type { SteadyClient } from './other-clients.ts';
 import { type LostRole, orders, type SickCluster } from './sick-cluster.ts';
 import type { TimedWriter } from './timed-writer.ts';
 
@@ -12,6 +13,10 @@ export interface Period {
 const normalMsMax = 1_000;
 /** A median of few writes varies by this much. */
 const noiseMs = 20;
+/** Writes have stopped if one takes longer. */
+const workingMsMax = 20_000;
+/** A client may lose two timeouts with the sick broker before it asks another one. */
+const clientMsMax = 12_000;
 
 export const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 
@@ -43,6 +48,25 @@ export function slowWrites(writers: readonly TimedWriter[], period: Period, heal
       return `a write to ${name} waits from ${seconds(late.sentMs)} to ${seconds(late.acknowledgedMs)} (due at ${seconds(period.fromMs)})`;
     const median = medianMs([writer], period);
     return median > 2 * healthyMs + noiseMs ? `writes to ${name} stay slow: ${median.toFixed(0)} ms` : [];
+  });
+}
+
+export function stoppedWrites(writers: readonly TimedWriter[], { fromMs, toMs }: Period): string[] {
+  return writers.flatMap(({ partition, writes }) =>
+    writes
+      .filter(
+        ({ sentMs, acknowledgedMs }) =>
+          Math.min(acknowledgedMs, toMs) - Math.max(sentMs, fromMs) > workingMsMax,
+      )
+      .map(({ sentMs }) => `writes to partition ${partition} stop at ${seconds(sentMs)}`),
+  );
+}
+
+export function idleClients(clients: readonly SteadyClient[], { fromMs, toMs }: Period): string[] {
+  return clients.flatMap(({ name, successesMs }) => {
+    const times = [fromMs, ...successesMs.filter((atMs) => atMs > fromMs && atMs < toMs)];
+    const idleMs = times.find((atMs, at) => (times[at + 1] ?? toMs) - atMs > clientMsMax);
+    return idleMs === undefined ? [] : `${name} makes no progress after ${seconds(idleMs)}`;
   });
 }
 

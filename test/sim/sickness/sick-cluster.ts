@@ -1,9 +1,11 @@
 /** Whole brokers with the default timeouts, and the changes of leaders and in-sync replicas that a user sees in their metadata. */
 import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
 import type { PartitionImage } from '../../../broker/core/metadata/partition-image.ts';
+import { Cluster } from '../../../client/cluster.ts';
 import { type LogFields, silentLogger } from '../../../common/port/logger.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
 import { memberSettings } from '../world/cluster-of-three.ts';
+import { brokerPort } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import { SimServer } from '../world/sim-server.ts';
@@ -106,7 +108,7 @@ export class SickCluster {
   }
 
   newMachine(): SimMachine {
-    return this.world.machine(`10.0.1.${++this.#clients}`);
+    return this.world.machine(`10.0.1.${1 + (this.#clients++ % 250)}`);
   }
 
   newClient(): SimClient {
@@ -114,6 +116,17 @@ export class SickCluster {
       this.newMachine(),
       this.servers.map(({ machine }) => machine),
     );
+  }
+
+  /** A client that knows these brokers, and repeats no request. */
+  newImpatientClient(ids: readonly number[] = this.world.prng.shuffle([...this.ids])): Cluster {
+    return new Cluster(this.newMachine().ports, {
+      bootstrap: ids.map((id) => ({ host: this.server(id).machine.address, port: brokerPort })),
+      clientId: 'impatient',
+      connectTimeoutMs: 1_000,
+      requestTimeoutMs: 2_000,
+      retryTimeoutMs: 0,
+    });
   }
 
   /** Resolves with false if the condition is still false after `limitMs`. */
@@ -146,9 +159,11 @@ export class SickCluster {
   }
 
   #compare(partition: number, old: PartitionImage): void {
-    const { leader, isr } = this.partitions[partition]!;
+    const { leader, isr, replicas } = this.partitions[partition]!;
     if (leader === old.leader && isr.join() === old.isr.join()) return;
     this.note(`partition ${partition}: leader ${leader}, in sync ${isr.join()}`);
+    // The balancer moves replicas to spread them over the racks.
+    if (replicas.join() !== old.replicas.join()) return;
     const atMs = this.nowMs;
     if (leader !== old.leader && old.leader >= 0)
       this.lostRoles.push({ atMs, id: old.leader, partition, role: 'leader' });

@@ -32,9 +32,9 @@ function stall({ server: { machine } }: SickPlace, freezes: boolean): Cure {
   return () => machine.device.cure();
 }
 
-function shiftClock({ server: { machine } }: SickPlace, skewMs: number): Cure {
-  machine.clock.skewMs = skewMs;
-  return () => void (machine.clock.skewMs = 0);
+function shiftClock({ server: { machine } }: SickPlace, errorMs: number): Cure {
+  machine.clock.errorMs = errorMs;
+  return () => void (machine.clock.errorMs = 0);
 }
 
 type Link = Pick<LinkFault, 'from' | 'to'>;

@@ -16,6 +16,8 @@ export class SimClock implements Clock {
   readonly #time: SimTime;
   /** Offset of the wall clock from the simulated time. */
   skewMs = 0;
+  /** A further offset, for a sick clock. The models allow for `skewMs`, but this one must do no harm. */
+  errorMs = 0;
 
   constructor(time: SimTime) {
     this.#time = time;
@@ -26,6 +28,6 @@ export class SimClock implements Clock {
   }
 
   wall(): WallMs {
-    return wallMs(Math.floor(simEpochMs + this.#time.nowMs + this.skewMs));
+    return wallMs(Math.floor(simEpochMs + this.#time.nowMs + this.skewMs + this.errorMs));
   }
 }
