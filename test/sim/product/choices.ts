@@ -5,10 +5,12 @@ import { bucketFaults } from './bucket-faults.ts';
 import type { Fixture } from './fixture.ts';
 import { rackFaults } from './racks.ts';
 import { type Choices, repairs, tried } from './setup.ts';
+import { sicknessFaults } from './sickness.ts';
 
 export const faults: Readonly<Record<string, Fault<Fixture>>> = {
   ...clusterFaults,
   ...rackFaults,
+  ...sicknessFaults,
   ...bucketFaults,
 };
 

@@ -52,6 +52,7 @@ export interface Fixture extends FaultyCluster {
   /** The simulated times up to which any fault of the brokers or their network, and a full disk, may have had an effect. */
   disturbedUntilMs: number;
   fullDiskUntilMs: number;
+  hasSickBroker: boolean;
   /** The fetches of the first broker from the second one get no response, until the returned function is called. */
   blockReplication(follower: SimMachine, leader: SimMachine): () => void;
   /** Resolves when a broker serves, and all that serve have the same metadata. */
@@ -75,8 +76,11 @@ export const attempted = <Result>(operation: Promise<Result>): Promise<Result | 
     return undefined;
   });
 
+export const sickMsMax = 25_000;
+
 /** No fault delays a request for longer. A request that has timed out may take effect until then, also on a later topic of its name. */
-export const requestLifeMs = 11_000;
+export const requestLifeMs = ({ setup }: Fixture): number =>
+  11_000 + (setup.features.has('sickness') ? sickMsMax : 0);
 
 const insistMsMax = 200_000;
 

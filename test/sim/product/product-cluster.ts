@@ -50,6 +50,8 @@ function settingsOf({ features, hasFewCopies }: Setup): string[] {
     ...(features.has('short periods')
       ? [`caudal.kept.records.ms=${shortPeriodMs}`, `caudal.remote.deleted.topics.ms=${shortPeriodMs}`]
       : []),
+    // Otherwise a sick follower leaves the in-sync replicas by this timeout, before anything else notices it.
+    ...(features.has('sickness') && !hasFewCopies ? ['replica.lag.time.max.ms=10000'] : []),
     // Otherwise the cluster replaces a dead replica before it can fall behind.
     ...(hasFewCopies ? ['broker.gone.grace.ms=30000'] : []),
   ];
@@ -85,6 +87,7 @@ export class ProductCluster extends FaultyCluster implements Fixture {
   sparedFaults: readonly string[] = [];
   disturbedUntilMs = 0;
   fullDiskUntilMs = -1;
+  hasSickBroker = false;
   preparedAtMs = 0;
   requestedPoint: Fixture['requestedPoint'] = { atMs: 0, number: Infinity };
   readonly traffic: Traffic;

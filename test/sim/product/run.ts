@@ -125,6 +125,10 @@ export const runWrittenOnce = (seed: number): Promise<ProductRun> =>
 export const runWithRacks = (seed: number): Promise<ProductRun> =>
   run(seed, ['racks', 'tiered', 'group', 'add partitions', 'restore the newest point']);
 
+/** Brokers are sick or demoted, while others are killed. */
+export const runWithSickness = (seed: number): Promise<ProductRun> =>
+  run(seed, ['sickness', 'transactions', 'group', 'kill', 'add partitions']);
+
 /** Readers get ranges of files that compaction replaces and elections truncate. */
 export const runWithFileRanges = (seed: number): Promise<ProductRun> =>
   run(seed, [fileRanges, 'compacted', 'transactions', 'group', 'kill', loseLeader]);

@@ -68,6 +68,12 @@ const racksChance = 0.1;
 const racksSalt = 0x7ac4_5000;
 export const rackFaultNames = ['lost rack', 'lost machine'] as const;
 
+/** One broker at a time has a lasting fault, or a person demotes it. Lower seeds are stored in tests, and keep their runs. */
+const sickness = 'sickness';
+const sicknessSeedMin = 27_020_000;
+const sicknessSalt = 0x51c4_2000;
+export const sicknessFaultNames = ['sick broker', 'demoted broker'] as const;
+
 type UsualFeature = keyof typeof featureChances;
 export type Feature =
   | UsualFeature
@@ -77,7 +83,8 @@ export type Feature =
   | typeof mirror
   | typeof fileRanges
   | typeof splitFrames
-  | typeof racks;
+  | typeof racks
+  | typeof sickness;
 
 /** The action that elects with loss. In its runs, topics have few copies. */
 export const loseLeader = 'lose a leader';
@@ -123,6 +130,7 @@ export const allFeatures: readonly Feature[] = [
   fileRanges,
   splitFrames,
   racks,
+  sickness,
 ];
 
 /** The word of a hunt for a fault or an action in the target cluster of a mirror. */
@@ -168,9 +176,11 @@ export function setupOf(prng: Prng, choices: Choices, words: readonly string[]):
   if (words.length > 0 ? words.includes(fileRanges) : hasFileRanges(prng.seed)) features.add(fileRanges);
   choose(splitFrames, prng.seed ^ splitSalt, splitChance);
   choose(racks, prng.seed ^ racksSalt, racksChance);
+  choose(sickness, prng.seed ^ sicknessSalt, prng.seed >= sicknessSeedMin ? 1 / 3 : 0);
   const actions = some(choices.actions, 2, 6);
   const faults = [...some(choices.clusterFaults, 0, 3), ...some(choices.bucketFaults, 0, 3)];
   if (features.has(racks)) faults.push(...rackFaultNames);
+  if (features.has(sickness)) faults.push('sick broker', 'sick broker', ...sicknessFaultNames);
   const repairPrng = new Prng(prng.seed ^ repairSalt);
   const chance = prng.seed >= repairSeedMin ? repairChance : 0;
   actions.push(...repairs.filter((name) => isChosen(repairPrng, wishes, name, chance)));

@@ -13,7 +13,7 @@ import { schemasTopic } from '../registry/sample-schemas.ts';
 import { clusterFaults } from '../../cluster/faults.ts';
 import { attempted, insist, type Fixture } from '../fixture.ts';
 import type { WrittenRecord } from '../model/written-records.ts';
-import { destructiveFaults, rackFaultNames } from '../setup.ts';
+import { destructiveFaults, rackFaultNames, sicknessFaultNames } from '../setup.ts';
 import { type Action, type Desk, withChangedHistory } from './desk.ts';
 
 const longMs = 600_000;
@@ -51,7 +51,8 @@ async function blockFollowers(
   const { prng, world, ledger } = fixture;
   const leader = ledger.leaderOf(history);
   if (leader === undefined) return [];
-  if (prng.chance(0.7)) fixture.sparedFaults = [...Object.keys(clusterFaults), ...rackFaultNames];
+  if (prng.chance(0.7))
+    fixture.sparedFaults = [...Object.keys(clusterFaults), ...rackFaultNames, ...sicknessFaultNames];
   const unblocks: (() => void)[] = [];
   for (const { machine } of prng.shuffle(followers)) {
     fixture.note(`broker ${machine.address} cannot fetch from the leader of ${history.name}`);

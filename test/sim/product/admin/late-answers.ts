@@ -54,7 +54,7 @@ export const resetGroupLate: Action = async (desk) => {
   fixture.note(`resets the consumer group to ${offsets.map(({ offset }) => offset).join()} of ${topic.name}`);
   group.onReset(shown.flat());
   const errors = await attempted(commitPlannedOffsets(cluster, readersId, offsets, [route]));
-  if (errors === undefined) await fixture.world.sleep(requestLifeMs);
+  if (errors === undefined) await fixture.world.sleep(requestLifeMs(fixture));
   fixture.count('late reset');
   group.start();
 };

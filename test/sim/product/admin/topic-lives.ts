@@ -120,7 +120,7 @@ async function deleteMirrored({ fixture, cluster }: Desk, name: string): Promise
     throw new Violation(`the mirrored topic ${name} is deleted`);
   if (result?.error?.code === errorCode.POLICY_VIOLATION)
     fixture.count('refused deletion of a mirrored topic');
-  else await fixture.world.sleep(requestLifeMs);
+  else await fixture.world.sleep(requestLifeMs(fixture));
 }
 
 /** Returns the id of the deleted topic. */
@@ -141,7 +141,7 @@ export async function deleteTopic(desk: Desk, name: string): Promise<TopicId | u
       result!.error === undefined || (fixture.brokers.length > 0 && fixture.topicNamed(name) === undefined)
     );
   });
-  if (attempts > 1) await fixture.world.sleep(requestLifeMs);
+  if (attempts > 1) await fixture.world.sleep(requestLifeMs(fixture));
   await fixture.untilAgreed();
   return id;
 }

@@ -161,7 +161,7 @@ export class ReadingGroup {
     const error = await attempted(oldCommit(target, this.#oldChoices.between(0, 1), readersId, next));
     if (error === 'NONE') this.#fixture.count('old commit');
     // The commit has only the name of the topic. The administrator must not give that name to another topic while it may still arrive.
-    if (error === undefined) await this.#fixture.world.sleep(requestLifeMs);
+    if (error === undefined) await this.#fixture.world.sleep(requestLifeMs(this.#fixture));
   }
 
   /** It names the topic by its id, so that a late commit never reaches another topic with the same name. */

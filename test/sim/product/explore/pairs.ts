@@ -30,6 +30,7 @@ export const effects: Readonly<Record<string, readonly string[]>> = {
   'retention by time': ['record that the start passes by itself'],
   'retention by size': ['record that the start passes by itself'],
   'automatic elections': ['lost records'],
+  sickness: ['cured broker'],
   racks: ['survived loss'],
   'old clients': ['old fetch'],
   registry: ['registered schema'],

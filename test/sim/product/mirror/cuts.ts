@@ -47,7 +47,7 @@ const hasFailure = async (fixture: MirrorFixture): Promise<boolean> =>
 export async function recover(fixture: MirrorFixture): Promise<void> {
   if (!(await attempted(hasFailure(fixture)))) return;
   const isDone = await attempted(cut(fixture, 'recovery').then(() => true));
-  if (isDone === undefined) await fixture.target.world.sleep(requestLifeMs);
+  if (isDone === undefined) await fixture.target.world.sleep(requestLifeMs(fixture.target));
 }
 
 /** In quiet clusters, each failed partition that the source cluster has can be recovered. */

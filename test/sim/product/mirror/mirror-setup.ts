@@ -45,6 +45,7 @@ function targetSetupOf(prng: Prng, source: Setup): Setup {
   ]);
   if (!source.hasFewCopies) features.delete('automatic elections');
   const faults = [...some(choices.clusterFaults, 0, 3), ...some(choices.bucketFaults, 0, 2)];
+  if (features.has('sickness')) faults.push('sick broker');
   return { ...source, features, faults, actions };
 }
 
