@@ -65,6 +65,7 @@ import { undeletePart } from './parts/undelete.ts';
 import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
 import { removeShortened } from './host/membership/shortened-note.ts';
 import type { NodeHealth } from './host/node-health.ts';
+import { TrustedClock } from './host/trusted-clock.ts';
 
 /** A stop waits this long for tasks that still run. Their connections are closed by then, so they should end at once. */
 const lastTasksMs = 5_000;
@@ -205,6 +206,10 @@ export class Broker {
     return this.#context.config();
   }
 
+  get clock(): TrustedClock {
+    return this.#context.clock;
+  }
+
   /** Undefined if this broker is a cluster of its own. */
   get quorum(): QuorumMetadata | undefined {
     return this.#context.node?.quorum;
@@ -218,7 +223,9 @@ export class Broker {
    * Rejects with the typed errors of storage, or with ListenError. Everything that was opened is closed first. `onOpened` gets the broker
    * before it joins the cluster, because it may lead partitions before this resolves.
    */
-  static async start(options: BrokerOptions, onOpened?: (broker: Broker) => void): Promise<Broker> {
+  static async start(given: BrokerOptions, onOpened?: (broker: Broker) => void): Promise<Broker> {
+    const clock = new TrustedClock(given.ports, given.loaded.cluster !== undefined);
+    const options = { ...given, clock, ports: { ...given.ports, clock } };
     const code = await loadFeatureCode(options);
     const steps = { restore: startRestore, onElected: await loadElectionStep(options) };
     let broker: Broker | undefined = undefined;

@@ -67,6 +67,7 @@ import { keepingError } from '../core/controller/topics/topic-undeletion.ts';
 import type { ApiError } from '../core/controller/api-error.ts';
 import { LineageGate } from '../host/metadata/lineage-gate.ts';
 import { brokerProblemsIn } from '../observe/broker-problems.ts';
+import type { TrustedClock } from '../host/trusted-clock.ts';
 
 export interface ElectedNode extends Pick<ClusterNodeOptions, 'ports' | 'loaded'> {
   readonly place: FolderPlace;
@@ -76,6 +77,7 @@ export interface ElectedNode extends Pick<ClusterNodeOptions, 'ports' | 'loaded'
 
 export interface ClusterNodeOptions {
   readonly ports: BrokerPorts;
+  readonly clock: TrustedClock;
   readonly loaded: LoadedConfig;
   readonly cluster: ClusterConfig;
   readonly owner: ConfigOwner;
@@ -249,6 +251,8 @@ export class ClusterNode {
       metadata: publisher,
       active: quorum,
       local: quorum,
+      clock: this.#options.clock,
+      formingBrokers: this.formingBrokers,
       brokerId: owner.brokerId,
       sessionTimeoutMs: loaded.config.brokerSessionTimeoutMs,
       interBrokerListener: cluster.interBrokerListener,

@@ -2,6 +2,7 @@
 // is nearly full. A broker never drops a replica by itself. It asks the controller, so a topic is either whole or gone on all brokers.
 
 import type { TopicId } from '../../common/base/brand.ts';
+import { expiryTime } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import type { Loop, Tasks } from '../../common/flow/tasks.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
@@ -29,7 +30,7 @@ const refusedWritesMs = 30_000;
 
 /** Purges the topics whose deadline has passed. Never rejects. */
 async function purgeExpired(options: PurgerOptions): Promise<void> {
-  const now = options.ports.clock.wall();
+  const now = expiryTime(options.ports.clock);
   const deleted = options.metadata.image().topics.deleted.values();
   const expired = [...deleted].filter((topic) => deletionOf(topic).expiresAtMs <= now);
   for (const fields of await purge(options.controller, expired))

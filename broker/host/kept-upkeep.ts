@@ -4,6 +4,7 @@
 // the oldest ones.
 
 import { DiskError } from '../../common/port/disk.ts';
+import { expiryTime } from '../../common/port/clock.ts';
 import type { Tasks } from '../../common/flow/tasks.ts';
 import { keptLimits as limits } from '../limits.ts';
 import type { KeptEntry } from '../log/kept/kept-records.ts';
@@ -49,10 +50,11 @@ export class KeptUpkeep {
   async check(): Promise<void> {
     const { store } = this.#options;
     try {
-      const now = store.context.clock.wall();
+      const now = expiryTime(store.context.clock);
       for (const entry of store.kept.list()) if (entry.untilMs <= now) await store.kept.expire(entry);
       await this.#limitRoutine();
       await this.#makeRoom();
+      await store.kept.correctDates();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       if (!store.isClosed) store.onWriteFailure(error);

@@ -2,6 +2,7 @@
 // expiry of producers. Each task is a plain method; the host schedules them.
 
 import type { Offset } from '../../common/base/brand.ts';
+import { expiryTime } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import type { Checkpointer } from './checkpointer.ts';
 import { expireProducers } from './producers/producer-expiry.ts';
@@ -171,7 +172,7 @@ export class Housekeeping {
     if (this.#isStopped) return false;
     if (!log.closed) await this.#learnTimes(log, clock.wall());
     if (log.closed || this.#isStopped) return false;
-    if (this.#rollsByAge(log, clock.wall(), limit) || rollsBySize(log)) {
+    if (this.#rollsByAge(log, expiryTime(clock), limit) || rollsBySize(log)) {
       this.#store.endOfTurn();
       log.roll();
     }
@@ -214,7 +215,8 @@ export class Housekeeping {
       );
     if (!isOutdated()) await expireProducers(this.#store, stored, this.#limits.producerIdExpirationMs());
     if (isOutdated()) return 0;
-    const now = this.#store.context.clock.wall();
+    const { clock } = this.#store.context;
+    const now = expiryTime(clock);
     const facts = factsOf(log, limit);
     const count = expiredSegments(facts, now);
     // Segments that only wait for a checkpoint get one soon.
@@ -231,7 +233,7 @@ export class Housekeeping {
     if (isOutdated() || dropped === 0) return 0;
     const paths = log.dropSegments(dropped);
     stored.checkpointDue = true;
-    this.#store.deletions.addFiles(paths, now + log.config.fileDeleteDelayMs);
+    this.#store.deletions.addFiles(paths, clock.wall() + log.config.fileDeleteDelayMs);
     return dropped;
   }
 

@@ -8,6 +8,7 @@ import { observeCleaner } from '../observe/cleaner-gauges.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
+import { storageMetrics } from '../observe/tables/broker-metrics.ts';
 
 export interface BackgroundPart extends Part {
   readonly housekeeping: Housekeeping;
@@ -15,7 +16,7 @@ export interface BackgroundPart extends Part {
 
 /** It takes the limits of compaction from `earlierParts`. */
 export function backgroundPart(
-  { ports, storage, cluster, metadata, config, configs }: BrokerContext,
+  { ports, clock, storage, cluster, metadata, config, configs }: BrokerContext,
   { replicas }: PartitionsPart,
   retention: RetentionPolicy,
   earlierParts: readonly Part[],
@@ -44,7 +45,10 @@ export function backgroundPart(
     start: configureBypass,
     onMetadata: configureBypass,
     onListening: () => work.start(),
-    observe: (registry) => observeCleaner({ storage, cleaner: work.cleaner }, registry),
+    observe(registry) {
+      observeCleaner({ storage, cleaner: work.cleaner }, registry);
+      registry.observe(storageMetrics.clockError, () => [[[], clock.aheadMs() / 1_000]]);
+    },
     // Retention and tiering finish only when their entries in the write-ahead log have an outcome.
     stop: () => storage.store.wal.writes.stopWaiting(),
     finish: () => work.stop(),

@@ -24,6 +24,7 @@ import { ClientQuotas } from '../server/quota/client-quotas.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
 import type { FeatureCommandRoutes } from '../server/api/admin-dependencies.ts';
 import type { RestoreFounder } from '../host/formation/formation.ts';
+import type { TrustedClock } from '../host/trusted-clock.ts';
 
 export interface BrokerOptions {
   readonly ports: BrokerPorts;
@@ -61,6 +62,8 @@ export interface OpeningSteps {
 }
 
 export interface OpenedBroker extends Pick<BrokerOptions, 'ports' | 'loaded' | 'traffic'> {
+  /** The same as `ports.clock`. */
+  readonly clock: TrustedClock;
   readonly storage: Storage;
   readonly cluster: ClusterLink;
   readonly configs: ConfigCache;
@@ -89,6 +92,8 @@ export function contextOf(opened: OpenedBroker): BrokerContext {
   const { ports, loaded, storage, configs, node } = opened;
   const { metadata, controller } = opened.cluster;
   const config = (): BrokerConfig => configs.brokerConfig(metadata.image());
+  opened.clock.isEnabled = () => config().caudalHealthEnable;
+  storage.store.context.files.clock = opened.clock;
   return {
     ...opened,
     brokerId: storage.identity.nodeId,
@@ -134,11 +139,11 @@ const ownerOf = (loaded: LoadedConfig): { -readonly [Field in keyof ConfigOwner]
 
 /** Joins the cluster, and opens the storage. Rejects with the typed errors of both. Everything that was opened is closed first. */
 export async function openContext(
-  options: BrokerOptions,
+  options: BrokerOptions & Pick<OpenedBroker, 'clock'>,
   featureCommands: FeatureCommandRoutes,
   steps: OpeningSteps,
 ): Promise<BrokerContext> {
-  const { loaded, ports, traffic, onFatal } = options;
+  const { loaded, ports, onFatal } = options;
   const owner = ownerOf(loaded);
   const configs = new ConfigCache(owner);
   const directory = loaded.dataDirectories[0]!;
@@ -200,5 +205,5 @@ export async function openContext(
   delete reasons.recovery;
   owner.diskIgnoresCase = storage.ignoresCase;
   if (node === undefined) authorizer?.load(cluster.metadata);
-  return contextOf({ ports: watchedPorts, loaded, traffic, storage, cluster, configs, node, authorizer });
+  return contextOf({ ...options, ports: watchedPorts, storage, cluster, configs, node, authorizer });
 }

@@ -17,6 +17,7 @@
 // of its records, so they get a period too.
 
 import { assert } from '../../../common/base/assert.ts';
+import { expiryTime } from '../../../common/port/clock.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
@@ -213,7 +214,7 @@ export class RemovedObjects {
         );
         if (kept.length === 0) continue;
         notes ??= new TopicNotes(await invalidations.list(topicId));
-        notes.add(index, kept, rules, ports.clock.wall());
+        notes.add(index, kept, rules, expiryTime(ports.clock));
       }
     if (notes === undefined) return;
     const topic =
@@ -231,7 +232,7 @@ export class RemovedObjects {
     const invalidationsByIndex = Map.groupBy(await invalidations.list(topicId), ({ index }) => index);
     return (object) => {
       const known = invalidationsByIndex.get(object.index) ?? [];
-      return isWithinPeriod(object, known, ports.clock.wall(), config().caudalKeptRecordsMs);
+      return isWithinPeriod(object, known, expiryTime(ports.clock), config().caudalKeptRecordsMs);
     };
   }
 

@@ -6,6 +6,7 @@
 // See `docs/internals/folds.md#phases`.
 
 import type { TopicId } from '../../../common/base/brand.ts';
+import { expiryTime } from '../../../common/port/clock.ts';
 import { type FoldFindings, nextFold } from './rules/fold-phases.ts';
 import { FoldWatch } from './rules/fold-watch.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
@@ -86,7 +87,7 @@ export class FoldDriver {
     const watch = known?.foldId === fold.id ? known : new FoldWatch(fold, now);
     this.#watches.set(topic.id, watch);
     const { partitions } = topic.image;
-    const wallNow = ports.clock.wall();
+    const wallNow = expiryTime(ports.clock);
     const byLeader = Map.groupBy(watch.beginSurvey(fold, now), (index) => partitions[index]!.leader);
     const responses = await Promise.all(
       Array.from(byLeader, ([leader, own]) => {

@@ -11,6 +11,7 @@
 // See `docs/internals/protection.md#retention`.
 
 import { assert } from '../../../common/base/assert.ts';
+import { expiryTime } from '../../../common/port/clock.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import { isOwnedByRegistry } from '../../core/metadata/feature-records/schemas-topic.ts';
 import { isWritable } from '../../core/metadata/feature-records/topic-mirror.ts';
@@ -121,7 +122,7 @@ export class RetentionDecisions {
     const local = await housekeeping.retentionFacts(stored, highWatermark);
     const facts = local && this.#withObjects(replica, local);
     if (facts === undefined) return [];
-    const now = clock.wall();
+    const now = expiryTime(clock);
     const expired = (config: RetentionFacts['config']): number =>
       Math.max(facts.abandonedCount, expiredSegments({ ...facts, config }, now));
     // This many segments have passed the limits of a hold too, so they go even if a named group has not read them.

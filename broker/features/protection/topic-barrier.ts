@@ -10,6 +10,7 @@
 // See `docs/internals/protection.md#order-barriers`.
 
 import { assert } from '../../../common/base/assert.ts';
+import { expiryTime } from '../../../common/port/clock.ts';
 import {
   type OrderBarrier,
   outcomeConfig,
@@ -91,7 +92,7 @@ export class TopicBarrier {
   }
 
   async #round(): Promise<void> {
-    const stage = stageOf(this.barrier, this.#topic, this.#dependencies.clock.wall());
+    const stage = stageOf(this.barrier, this.#topic, expiryTime(this.#dependencies.clock));
     if (stage === 'awaiting-groups') return;
     if (stage === 'timed-out' || stage === 'switched-off') {
       this.release();

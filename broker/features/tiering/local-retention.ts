@@ -9,6 +9,7 @@
 // and moves the local start, but not the log start offset, so consumers can still read the records.
 
 import { assert } from '../../../common/base/assert.ts';
+import { expiryTime } from '../../../common/port/clock.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { localRetention, type TieringLimits } from './rules/tiering-rules.ts';
@@ -117,7 +118,8 @@ export class LocalRetention {
       highWatermark: limit,
       config,
     };
-    const end = sealed[expiredSegments(facts, this.#store.context.clock.wall()) - 1]?.nextBaseOffset ?? 0;
+    const end =
+      sealed[expiredSegments(facts, expiryTime(this.#store.context.clock)) - 1]?.nextBaseOffset ?? 0;
     const startMax = this.#replicas.rules.localStartMax(replica, topic.image);
     const segments = sealed.filter(({ nextBaseOffset }) => nextBaseOffset <= Math.min(limit, startMax));
     // A mirror may plan to cut the end off this log, which could leave the disk without records. Such a log gives up segments only

@@ -33,6 +33,7 @@ import type { HealthJudge } from './health-judge.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import { ProcessWatch } from './process-watch.ts';
 import { shortenedIn } from './shortened-logs-tag.ts';
+import type { ClockExchange } from './clock-exchange.ts';
 
 /** A node that was the active controller at this time. */
 export interface HeardController {
@@ -47,6 +48,7 @@ export interface BrokerSessionsOptions {
   readonly metadata: MetadataView;
   /** The controller of this node. */
   readonly controller: ControllerGate;
+  readonly clocks?: ClockExchange;
   /** The broker of this process. It is not watched. */
   readonly brokerId: BrokerId;
   readonly sessionTimeoutMs: number;
@@ -94,6 +96,7 @@ export class BrokerSessions implements BrokerRegistry, Timed {
   /** This node is the active controller from now on. Brokers whose process has ended are fenced within milliseconds. */
   begin(): void {
     this.#isActive = true;
+    this.#options.clocks?.begin();
     for (const broker of this.#options.metadata.image().brokers.values()) {
       if (broker.fenced) continue;
       this.#renew(broker.id, broker.epoch);
@@ -152,12 +155,13 @@ export class BrokerSessions implements BrokerRegistry, Timed {
   }
 
   async heartbeat(request: BrokerHeartbeatRequest): Promise<BrokerHeartbeatResponse> {
-    const { controller, metadata, judge } = this.#options;
+    const { controller, clocks, metadata, judge } = this.#options;
     const id = brokerId(request.brokerId);
     const { brokerEpoch, currentMetadataOffset } = request;
     // The session is renewed before the controller has time for the command.
     if (this.#isActive && metadata.image().brokers.get(id)?.epoch === brokerEpoch) {
       this.#renew(id, brokerEpoch, currentMetadataOffset);
+      clocks?.hear(request);
       judge.onHeartbeat(request, (other) => this.#sessions.has(other));
     }
     const othersMetadataOffset = this.#lowestOffsetOfOthers(id);
@@ -172,7 +176,13 @@ export class BrokerSessions implements BrokerRegistry, Timed {
     if (!this.#isActive) throw new ProposalError('not-controller', 'this node is not the active controller');
     // The process ends now. Its successor may register at once.
     if (result.shouldShutDown) this.#forget(id, brokerEpoch);
-    return brokerHeartbeatResponse({ ...result, unknownTags: verdictFields(judge.verdict) });
+    const { verdict } = judge;
+    const findings = [...verdict.findings, ...(clocks?.findings() ?? [])];
+    const response = brokerHeartbeatResponse({
+      ...result,
+      unknownTags: verdictFields({ ...verdict, findings }),
+    });
+    return clocks?.answer(response) ?? response;
   }
 
   #lowestOffsetOfOthers(id: BrokerId): number {

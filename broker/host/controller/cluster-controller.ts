@@ -20,9 +20,11 @@ import { ControllerChannel } from './controller-channel.ts';
 import type { ControllerGate } from './controller-gate.ts';
 import { MetadataArrival } from '../metadata/metadata-arrival.ts';
 import { ControllerClient } from './controller-client.ts';
+import { ClockExchange, type ClockExchangeOptions } from './clock-exchange.ts';
 
 export interface ClusterControllerOptions
-  extends Omit<BrokerSessionsOptions, 'controller' | 'formerController'> {
+  extends Omit<BrokerSessionsOptions, 'controller' | 'formerController' | 'clocks'>,
+    Pick<ClockExchangeOptions, 'clock' | 'formingBrokers'> {
   /** Connects to brokers. `ports` connects to controllers, whose listener may have another security protocol. */
   readonly brokerNetwork: Network;
   readonly active: ActiveController;
@@ -40,6 +42,7 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
   /** For requests of administrators (server/cluster/forwarding.ts). */
   readonly channel: ControllerChannel;
   readonly arrival: MetadataArrival;
+  readonly #clocks: ClockExchange;
   readonly #local: ControllerGate;
   readonly #client: ControllerClient;
 
@@ -47,10 +50,12 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
     const { ports, tasks, metadata, active, brokerId, sessionTimeoutMs } = options;
     this.active = active;
     this.#local = local;
+    this.#clocks = new ClockExchange(options);
     this.sessions = new BrokerSessions({
       ...options,
       ports: { ...ports, network: brokerNetwork },
       controller: local,
+      clocks: this.#clocks,
       formerController: () => this.#client.lastHeard,
     });
     this.arrival = new MetadataArrival(metadata, tasks);
@@ -79,7 +84,7 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
   }
 
   heartbeat(request: BrokerHeartbeatRequest): Promise<BrokerHeartbeatResponse> {
-    return this.#registry.heartbeat(request);
+    return this.#clocks.send(this.#registry, request);
   }
 
   /** Pending commands for other nodes reject with ProposalError. */

@@ -21,7 +21,7 @@ import type { LogStore } from '../../log/log-store.ts';
 import { backoffMs } from '../../../common/base/backoff.ts';
 import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
-import type { Clock } from '../../../common/port/clock.ts';
+import { type Clock, expiryTime } from '../../../common/port/clock.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { Timers } from '../../../common/port/timers.ts';
@@ -195,10 +195,16 @@ export abstract class CoordinatorShard<
     return new Promise((resolve) => this.decide(name, command, { sink: resolve as Sink, token }));
   }
 
+  /** For a command that removes what has expired, and dates nothing. */
+  protected decideExpiry<Name extends keyof Commands>(name: Name, command: Commands[Name]['command']): void {
+    this.decide(name, command, undefined, expiryTime(this.#dependencies.clock));
+  }
+
   protected decide<Name extends keyof Commands>(
     name: Name,
     command: Commands[Name]['command'],
     asked?: Asked,
+    decidedAt?: WallMs,
   ): void {
     const { refusal } = this;
     if (refusal !== undefined) {
@@ -207,7 +213,7 @@ export abstract class CoordinatorShard<
     }
     const now = this.#dependencies.time.now();
     assert(this.#machine !== undefined, 'an active shard has a machine');
-    const decision = this.#machine.decide(name, command, now);
+    const decision = this.#machine.decide(name, command, decidedAt ?? now);
     const failure = this.#store(name, decision, now, asked !== undefined);
     if (failure !== undefined) {
       asked?.sink(new CoordinatorRefusal(failure) as never);

@@ -164,6 +164,6 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
   /** Removes expired offsets, for `sweptGroups` groups at a time. `next` schedules the next portion. */
   sweep(next: (portion: () => void) => void): void {
     const all = [...(this.machine?.groupIds() ?? [])];
-    this.inPortions(all, sweptGroups, next, (groupIds) => this.decide('expireOffsets', { groupIds }));
+    this.inPortions(all, sweptGroups, next, (groupIds) => this.decideExpiry('expireOffsets', { groupIds }));
   }
 }

@@ -26,7 +26,7 @@ import {
 } from '../../../common/protocol/generated/write-txn-markers.ts';
 import { formerOwnersOf, storedTopicNamed } from '../../core/metadata/topics.ts';
 import { hiddenName } from '../../../common/protocol/hidden-name.ts';
-import type { Clock } from '../../../common/port/clock.ts';
+import { type Clock, expiryTime } from '../../../common/port/clock.ts';
 
 export interface EndedTransaction {
   /** Its result is committed to the log. */
@@ -40,7 +40,7 @@ export interface EndedTransaction {
 
 export interface MarkerSenderOptions {
   readonly image: () => MetadataImage;
-  readonly clock: Pick<Clock, 'wall'>;
+  readonly clock: Pick<Clock, 'wall' | 'doubt'>;
   readonly timers: Timers;
   readonly tasks: Tasks;
   readonly logger: Logger;
@@ -231,7 +231,7 @@ export class MarkerSender {
   }
 
   #fail(markers: readonly Marker[]): void {
-    const now = this.#options.clock.wall();
+    const now = expiryTime(this.#options.clock);
     for (const marker of markers)
       if (now > (marker.untilMs ?? Infinity)) this.#onWritten(marker);
       else this.#failed.push(marker);

@@ -101,8 +101,9 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
     name: Name,
     command: TxnCommands[Name]['command'],
     asked?: Asked,
+    decidedAt?: WallMs,
   ): void {
-    super.decide(name, command, asked);
+    super.decide(name, command, asked, decidedAt);
     const decided = this.#prepared;
     this.#prepared = [];
     for (const transaction of decided) this.#sendWhenCommitted(transaction);
@@ -168,7 +169,7 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
   sweep(next: (portion: () => void) => void): void {
     const ids = [...(this.machine?.transactions() ?? [])].map(({ transactionalId }) => transactionalId);
     this.inPortions(ids, idsPerPortion, next, (transactionalIds) =>
-      this.decide('removeUnused', { transactionalIds }),
+      this.decideExpiry('removeUnused', { transactionalIds }),
     );
   }
 }

@@ -34,9 +34,10 @@ export interface RetentionRules extends RemovalLimits {
   readonly newest: NewestOffsets;
   /** Everything below was cleaned earlier. */
   readonly cleanedOffset: number;
-  /** Wall clock, milliseconds. */
+  /** The time by which tombstones and markers expire. */
   readonly now: number;
-  readonly deleteRetentionMs: number;
+  /** The deletion time of those that this cleaning sees first. */
+  readonly deleteHorizon: number;
 }
 
 /** Deletion time that an earlier cleaning gave to the batch, or undefined. */

@@ -8,6 +8,7 @@
 // until the limit is raised. On a full disk the cleaning is retried. Every other disk error takes the disk offline.
 
 import type { Offset } from '../../../common/base/brand.ts';
+import { expiryTime } from '../../../common/port/clock.ts';
 import { type Compression, DecompressionError } from '../../../common/port/compression.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
@@ -183,7 +184,10 @@ export class LogCleaner {
     const { store, stableOffset } = this.#options;
     const stable = stableOffset(stored);
     if (stable === undefined || stored.log.closed) return undefined;
-    const range = cleaningRange(cleaningFacts(stored, stable, recoverySegment), store.context.clock.wall());
+    const range = cleaningRange(
+      cleaningFacts(stored, stable, recoverySegment),
+      expiryTime(store.context.clock),
+    );
     return range.due ? range : undefined;
   }
 
@@ -320,8 +324,8 @@ export class LogCleaner {
       ...limits,
       newest,
       cleanedOffset: log.cleanedOffset,
-      now: this.#options.store.context.clock.wall(),
-      deleteRetentionMs: log.config.deleteRetentionMs,
+      now: expiryTime(this.#options.store.context.clock),
+      deleteHorizon: this.#options.store.context.clock.wall() + log.config.deleteRetentionMs,
       transactions,
       producer: (producerId) => log.producers.get(producerId),
     };

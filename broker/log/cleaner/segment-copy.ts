@@ -153,7 +153,7 @@ export class SegmentCopy {
     if (!needless) return this.#asItIs(batch);
     if (deletesAt === undefined) {
       const { bytes: payload } = await recordsOf(batch, this.#pass);
-      return this.#rewrite({ batch, payload }, () => true, this.#newDeletionTime());
+      return this.#rewrite({ batch, payload }, () => true, this.#rules.deleteHorizon);
     }
     return this.#rules.now < deletesAt || !this.#rules.removesMarkers ? this.#asItIs(batch) : 'none';
   }
@@ -197,11 +197,7 @@ export class SegmentCopy {
     if (kept === index && !setsTime) return this.#asItIs(batch);
     let at = 0;
     const opened = { batch, payload: cursor.bytes };
-    return this.#rewrite(opened, () => stays[at++] === 1, setsTime ? this.#newDeletionTime() : undefined);
-  }
-
-  #newDeletionTime(): number {
-    return this.#rules.now + this.#rules.deleteRetentionMs;
+    return this.#rewrite(opened, () => stays[at++] === 1, setsTime ? this.#rules.deleteHorizon : undefined);
   }
 
   #asItIs({ bytes, start, length }: ScannedBatch): Uint8Array {

@@ -7,7 +7,7 @@
 
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import { type EpochStart, LeaderEpochs } from '../../../common/base/leader-epochs.ts';
-import type { Clock } from '../../../common/port/clock.ts';
+import { type Clock, expiryTime } from '../../../common/port/clock.ts';
 import type { Random } from '../../../common/port/random.ts';
 import { batchProducerId, isTransactionalBatch } from '../../../common/protocol/record-batch.ts';
 import type { KeptRange } from '../../core/removal/reasons.ts';
@@ -161,7 +161,7 @@ export class EntryBuilder {
     const { segments, config } = this.#log;
     const later = segments.filter(({ baseOffset }) => baseOffset > segment.baseOffset);
     const laterBytes = later.reduce((sum, { size }) => sum + size, segment.size - to);
-    return hasUsedRetention(config, { maxTimestamp, laterBytes }, this.#context.clock.wall(), share);
+    return hasUsedRetention(config, { maxTimestamp, laterBytes }, expiryTime(this.#context.clock), share);
   }
 
   #continued(start: number): EntryOnDisk | undefined {

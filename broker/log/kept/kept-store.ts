@@ -6,7 +6,7 @@
 // - The steps for one partition run one after the other.
 
 import type { TopicId } from '../../../common/base/brand.ts';
-import type { Clock } from '../../../common/port/clock.ts';
+import { type Clock, expiryTime, unknownTime } from '../../../common/port/clock.ts';
 import { DiskError, isNoSpace } from '../../../common/port/disk.ts';
 import type { Random } from '../../../common/port/random.ts';
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
@@ -55,6 +55,8 @@ interface KeptPartition {
 
 /** Partitions share this many queues. So a cut of thousands of logs leaves threads for the write-ahead log. */
 const queuesCount = 3;
+/** A smaller correction of a date is not worth a write. */
+const dateErrorMsMax = 10_000;
 /** The end of the year 9999. Later times cannot be printed. */
 const untilMsMax = 253_402_300_799_000;
 
@@ -77,6 +79,8 @@ export class KeptStore implements KeptRecords {
   readonly #ids = new Map<string, Set<string>>();
   /** The ids of the entries whose folder is known to be durable. */
   readonly #synced = new Set<string>();
+  /** The ids of the entries that were dated before the broker had compared its clock. */
+  readonly #undated = new Set<string>();
   /** See `EarlierEntries`. */
   readonly #lastMovedBytes = new Map<string, number>();
   readonly #queues: Promise<unknown>[] = Array.from({ length: queuesCount }, () => Promise.resolve());
@@ -153,10 +157,25 @@ export class KeptStore implements KeptRecords {
     return destroyed !== undefined;
   }
 
+  /** A clock that was behind at the start must not shorten a period. Rejects with DiskError. */
+  async correctDates(): Promise<void> {
+    const { clock } = this.#context;
+    if (expiryTime(clock) === unknownTime) return;
+    for (const id of this.#undated) {
+      await this.#withEntry(id, async (entry) => {
+        const dated = { ...entry, keptAtMs: clock.wall() };
+        if (dated.keptAtMs - entry.keptAtMs <= dateErrorMsMax) return;
+        await writeEntry(this.#context, dated);
+        this.#entries.set(id, dated);
+      });
+      this.#undated.delete(id);
+    }
+  }
+
   /** Destroys an entry whose deadline has passed, unless a removal has added records meanwhile. Rejects with DiskError. */
   async expire({ id, keptAtMs }: KeptEntry): Promise<void> {
     await this.#withEntry(id, async (entry) => {
-      if (entry.keptAtMs !== keptAtMs) return;
+      if (entry.keptAtMs !== keptAtMs || this.#undated.has(id)) return;
       await this.#destroy(entry);
       this.#context.logger.info('kept records are destroyed at their deadline', logFieldsOf(entry));
     });
@@ -218,6 +237,7 @@ export class KeptStore implements KeptRecords {
         periodMs: this.periodMs(),
       },
     );
+    const isUndated = expiryTime(context.clock) === unknownTime;
     let entry: EntryOnDisk | undefined;
     try {
       entry = await builder.build();
@@ -227,6 +247,7 @@ export class KeptStore implements KeptRecords {
       // After a kill, the name of an entry that the start has found may not be durable yet.
       if (!this.#synced.has(entry.id)) await syncEntryName(context);
       this.#synced.add(entry.id);
+      if (isUndated) this.#undated.add(entry.id);
       this.#set(entry);
       this.#announce(entry, before);
     } catch (error) {
@@ -291,6 +312,7 @@ export class KeptStore implements KeptRecords {
     await removeEntryFile(this.#context, id);
     this.#entries.delete(id);
     this.#synced.delete(id);
+    this.#undated.delete(id);
     const ids = this.#ids.get(keyOf(entry))!;
     ids.delete(id);
     if (ids.size === 0) this.#ids.delete(keyOf(entry));

@@ -4,6 +4,7 @@
 // the fifth is the wall clock when the broker first saw it idle. So a stale or lost file can only delay an expiry, and it needs no sync.
 
 import { isNoSpace } from '../../../common/port/disk.ts';
+import { expiryTime, unknownTime } from '../../../common/port/clock.ts';
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import type { ProducerEntry } from '../../core/partition/producer-state.ts';
 import { readFileIfAny, writeCheckedFile } from '../files/atomic-file.ts';
@@ -70,9 +71,10 @@ export async function expireProducers(
   const { log, idleTimesStoredAt: storedAt } = stored;
   const { producers, truncations } = log;
   const { budget, clock } = store.context;
-  if (producers.size === 0 || !log.hasFolder) return;
+  if (producers.size === 0 || !log.hasFolder || expiryTime(clock) === unknownTime) return;
   if (storedAt === undefined) await loadTimes(log, clock.wall(), budget);
   const now = clock.wall();
+  const doubtMs = Math.max(0, now - expiryTime(clock));
   const needsStoring = (entry: ProducerEntry): boolean => {
     const since = producers.idleSince.get(entry) ?? -Infinity;
     // The first pass stores all new times, because the process may not live long.
@@ -86,7 +88,7 @@ export async function expireProducers(
     if (log.closed || log.truncations !== truncations || store.truncator.isTruncating(stored)) return;
     stored.idleTimesStoredAt ??= now;
     const step = entries.slice(from, from + rowsPerStep);
-    if (producers.expire(now, idleMs, step) > 0) {
+    if (producers.expire(now, idleMs + doubtMs, step) > 0) {
       log.snapshots.current = undefined;
       stored.checkpointDue = true;
     }

@@ -36,6 +36,8 @@ export async function syncAndRelease(lease: FileLease): Promise<void> {
 export class FilePool {
   /** With it, appends to these files count as verifications. A broker sets it after its recovery. */
   trust: TrustPorts | undefined;
+  /** While the clock of the machine is contradicted, an append must set the time of its file. */
+  clock: { readonly isContradicted: boolean } | undefined;
   /** Called once before the damaged indexes of a segment are rebuilt. */
   onDamagedIndex: ((logPath: string) => void) | undefined;
   readonly indexPages: IndexPages;

@@ -42,7 +42,8 @@ export function retentionTime(
   const newest = segment.newestTime;
   if (newest === undefined || segment.size === 0) return newest;
   // The leader has accepted the timestamp, so an even earlier write means that the clock of this broker was wrong.
-  return Math.min(newest, Math.max(segment.lastWriteTime, newest - messageTimestampAfterMaxMs));
+  const { lastWriteTime } = segment;
+  return lastWriteTime < newest - messageTimestampAfterMaxMs ? newest : Math.min(newest, lastWriteTime);
 }
 
 /** A record without a timestamp may expire earlier by this share of `retention.ms`. */

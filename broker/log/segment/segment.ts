@@ -111,6 +111,7 @@ export class Segment {
     if (hasGap) this.proof.add(buffers);
     const file = files.use(this.logPath);
     file.writeSync(buffers, this.size);
+    if (now !== undefined && files.clock?.isContradicted === true) file.setModifiedMs(now);
     // Compaction appends without a time. Its copies are verified at their first read.
     if (files.trust !== undefined && now !== undefined)
       this.ranges.onAppend(file, buffers, batches.at(-1)!.lastOffset + 1, files.trust);

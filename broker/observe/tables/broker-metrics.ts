@@ -264,6 +264,7 @@ export const storageMetrics: Readonly<
     | 'walBypassed'
     | 'checkpoints'
     | 'diskState'
+    | 'clockError'
     | 'quarantined'
     | 'damaged'
     | 'openFiles'
@@ -304,6 +305,10 @@ export const storageMetrics: Readonly<
     'Bytes of large writes that became durable without the write-ahead log.',
   ),
   checkpoints: counter('caudal_checkpoints_total', 'Completed checkpoints of the logs.'),
+  clockError: gauge(
+    'caudal_clock_error_seconds',
+    'How far the clock of this machine is ahead of the other brokers, or has jumped. Negative if it is behind, and 0 while it is trusted.',
+  ),
   diskState: gauge('caudal_disk_state', '1 for the current state of the disk of the folder.', [
     'directory',
     'state',

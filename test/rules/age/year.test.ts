@@ -19,6 +19,8 @@ import { bucketLimits } from '../../../broker/limits.ts';
 const stepMs = 15 * 86_400_000;
 const settings = [
   frequentSnapshots,
+  // Otherwise each broker believes a jump at another moment, and a follower may roll its segment a step later.
+  'caudal.health.enable=false',
   'log.cleaner.backoff.ms=1000',
   'log.cleaner.min.cleanable.ratio=0.01',
   'log.segment.delete.delay.ms=1000',

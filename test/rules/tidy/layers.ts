@@ -39,6 +39,7 @@ const host = [
   'on-demand.ts',
   'metadata',
   'deadline-clock.ts',
+  'trusted-clock.ts',
   'node-health.ts',
   'disk-watch',
   'broker-peers.ts',

@@ -56,6 +56,7 @@ scenario(
   async (actors) => {
     const group = await withShortReplica(actors);
     await group.commit(5);
+    await actors.admin.set('broker', 'caudal.health.enable', 'false');
     for (const id of [1, 2, 3]) actors.cluster.machine(id).clock.skewMs -= hourMs;
     await electOther(actors);
     await writeRecords(actors, 6);
@@ -258,7 +259,11 @@ for (const aheadMs of [0, hourMs])
       await cluster.until(() => cluster.replica(2).lastStableOffset === 4);
       await cluster.stop(2);
       cluster.machine(2).clock.skewMs -= aheadMs;
-      await cluster.startWith(2, ['producer.id.expiration.ms=1000', 'log.retention.check.interval.ms=1000']);
+      await cluster.startWith(2, [
+        'caudal.health.enable=false',
+        'producer.id.expiration.ms=1000',
+        'log.retention.check.interval.ms=1000',
+      ]);
       await cluster.until(
         () => cluster.replica(2).leader !== undefined && cluster.log(2).producers.size === 0,
       );

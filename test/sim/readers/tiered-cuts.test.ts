@@ -35,7 +35,7 @@ for (const [isReopened, aheadMs, expected, title] of [
     await fixture.untilRemote(2);
     await cluster.stop(2);
     cluster.machine(2).clock.skewMs -= aheadMs;
-    await cluster.startWith(2, ['producer.id.expiration.ms=1000']);
+    await cluster.startWith(2, ['caudal.health.enable=false', 'producer.id.expiration.ms=1000']);
     await cluster.until(() => cluster.replica(2).leader !== undefined && cluster.log(2).producers.size === 0);
     await cluster.start([1]);
     assert.deepEqual(await group.offsets(), [expected]);

@@ -78,7 +78,8 @@ withFrequentChecks(
   'a clock that was a day behind at the write does not make a record expire early',
   async (actors) => {
     const { cluster } = actors;
-    await cluster.create(orders, [2, 3], { 'retention.ms': String(3 * halfAnHourMs) });
+    await actors.admin.set('broker', 'caudal.health.enable', 'false');
+    await cluster.create(orders, [2, 3], { 'retention.ms': String(halfAnHourMs) });
     cluster.machine(3).clock.skewMs = -48 * halfAnHourMs;
     await write(actors, 'value', 0);
     cluster.machine(3).clock.skewMs = 0;

@@ -112,7 +112,10 @@ function onBroker(
     const from = world.machine('10.0.0.8');
     const admin = new SimClient(world.machine('10.0.0.9'), server);
     await world.run(async () => {
-      const broker = await startBroker(server, { settings: [...settings, ...more] });
+      // Some tests replace `server.clock.monotonic` after the start.
+      const clock = { monotonic: () => server.clock.monotonic(), wall: () => server.clock.wall() };
+      const machine = { address: server.address, ports: { ...server.ports, clock } };
+      const broker = await startBroker(machine, { settings: [...settings, ...more] });
       await admin.produce('orders', ['first']);
       const limit: Fixture['limit'] = (owner, quotas) => alterQuotas(admin.cluster, owner, quotas);
       const seconds: Fixture['seconds'] = async (work) => {

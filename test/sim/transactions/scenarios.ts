@@ -10,6 +10,7 @@ import { copiedRecords } from './copied-records.ts';
 import { endedElsewhere, replacedCoordinator } from './replaced-coordinator.ts';
 import { rewrittenLog } from './rewritten-log.ts';
 import { groupId, type Fixture, topic } from './fixture.ts';
+import { alterConfigs } from '../../../client/admin/configs.ts';
 
 const staleEpoch = { code: errorCode.INVALID_PRODUCER_EPOCH };
 const fenced = { code: errorCode.PRODUCER_FENCED };
@@ -70,6 +71,10 @@ async function jumpingClocks(fixture: Fixture): Promise<void> {
   const { producer, world, machines } = fixture;
   const hourMs = 3_600_000;
   const timeoutMs = 10_000;
+  // Otherwise the brokers would correct the clocks.
+  const change = { set: new Map([['caudal.health.enable', 'false']]), remove: [] };
+  await alterConfigs(fixture.client.cluster, { type: 'broker', name: '' }, change);
+  await fixture.until(() => fixture.brokers.values().every(({ config }) => !config.caudalHealthEnable));
   for (const [skewMs, aheadMs] of [
     [-hourMs, 0],
     [0, 0],

@@ -8,6 +8,7 @@
 // `../rules/points/point-schedule.ts` decides when a point is due, and `../rules/points/point-pruning.ts` decides what is deleted.
 
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
+import { expiryTime, isTimeUncertain } from '../../../../common/port/clock.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
@@ -64,11 +65,15 @@ class PointError extends Error {
 const pointAttemptsMax = 3;
 const deletionsInFlight = 8;
 
+/** A point that nobody has asked for waits this long for the brokers to agree on the time. */
+const timeWaitMs = 15_000;
+
 export class PointDriver {
   readonly #options: PointDriverOptions;
   readonly #schedule = new PointSchedule();
   /** The keys of the points that the last round of deletions could not read. */
   #unreadKeys: ReadonlySet<string> = new Set();
+  #timeWaitEndsAt: number | undefined;
 
   constructor(options: PointDriverOptions) {
     this.#options = options;
@@ -82,8 +87,17 @@ export class PointDriver {
   tick(): void {
     const { ports, config, isActive } = this.#options;
     if (!isActive()) return this.#schedule.standBy();
+    if (this.#awaitsTime()) return;
     const facts = { ...this.#state, intervalMs: config().caudalRemoteIntervalMs, wallMs: ports.clock.wall() };
     if (this.#schedule.beginIfDue(ports.clock.monotonic(), facts)) void this.#run();
+  }
+
+  /** The times of points never fall. So one point of a clock that is ahead would misdate all later ones. */
+  #awaitsTime(): boolean {
+    const { clock } = this.#options.ports;
+    const nowMs = clock.monotonic();
+    this.#timeWaitEndsAt = isTimeUncertain(clock) ? (this.#timeWaitEndsAt ?? nowMs + timeWaitMs) : undefined;
+    return nowMs < (this.#timeWaitEndsAt ?? 0) && this.#state.asked <= this.#state.number;
   }
 
   async #run(): Promise<void> {
@@ -249,12 +263,12 @@ export class PointDriver {
     ];
     const listing = { clusterId: store.clusterId, points, intact };
     const needed = [
-      ...neededForCluster(listing, this.#state.plan, config(), ports.clock.wall()),
+      ...neededForCluster(listing, this.#state.plan, config(), expiryTime(ports.clock)),
       ...neededForTopics(
         points,
         await catalog.topicsOf(points),
         metadata.image(),
-        ports.clock.wall() - config().caudalRemoteDeletedTopicsMs,
+        expiryTime(ports.clock) - config().caudalRemoteDeletedTopicsMs,
       ),
       ...(await review.run(intact, previous.destroyed)),
     ];

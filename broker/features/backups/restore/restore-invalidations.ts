@@ -61,7 +61,8 @@ export async function writeRestoreInvalidations(
   );
   const knownByPartition = Map.groupBy(knownInvalidations, partitionKey);
   const names = topicNamesIn([...oldPoints, plan]);
-  const sinceMs = run.ports.clock.wall();
+  // No other broker has checked this clock yet. But a restore is never older than a point.
+  const sinceMs = Math.max(run.ports.clock.wall(), ...oldPoints.map(({ timeMs }) => timeMs));
   const invalidate = async (records: RecordsInBucket): Promise<void> => {
     if (run.ports.timers.budget.isSpent()) await run.ports.timers.budget.nextSlice();
     const fate = lost.fateOf(records);

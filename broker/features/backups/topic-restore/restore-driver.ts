@@ -7,6 +7,7 @@
 //   ended      wait, so that the client can read the result                `forget` the restore
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
+import { expiryTime } from '../../../../common/port/clock.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type {
   FillPartitionsRequest,
@@ -84,7 +85,9 @@ export class TopicRestoreDriver {
   async #nextStep(restore: TopicRestore): Promise<TopicRestoreStep | undefined> {
     const { bucket, metadata } = this.#options;
     if (!isRunning(restore))
-      return bucket.ports.clock.wall() - restore.changedAtMs > resultKeptMs ? { kind: 'forget' } : undefined;
+      return expiryTime(bucket.ports.clock) - restore.changedAtMs > resultKeptMs
+        ? { kind: 'forget' }
+        : undefined;
     if (restore.phase === 'planning') return this.#plan(restore);
     const topic = metadata.image().topics.deleted.get(restore.plan!.topicId);
     if (topic === undefined)

@@ -5,6 +5,7 @@
 //   retention has expired the records.
 
 import { batchBytes, batchHeader } from '../../../../common/protocol/record-batch.ts';
+import { expiryTime } from '../../../../common/port/clock.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import { inheritanceOf, type KeepingRule } from '../rules/inheritance.ts';
 import type { ListedInvalidation } from '../rules/invalidation.ts';
@@ -93,7 +94,7 @@ export class InheritedPointFiles {
     const batches = await points.readPointFile(saved, pointFile);
     const laterBytes = inNewest?.files.bytes ?? 0;
     const records = { maxTimestamp: batches === undefined ? -1 : maxTimestampOf(batches), laterBytes };
-    if (hasUsedRetention(retention, records, ports.clock.wall(), 1)) this.#expired.add(key);
+    if (hasUsedRetention(retention, records, expiryTime(ports.clock), 1)) this.#expired.add(key);
     return this.#expired.has(key);
   }
 }

@@ -6,6 +6,7 @@
 // See `docs/internals/histories.md`.
 
 import { assert } from '../../../../common/base/assert.ts';
+import { expiryTime } from '../../../../common/port/clock.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
@@ -111,7 +112,7 @@ export class InvalidReview {
     const invalid = withoutDestroyed(await this.#findInvalid(invalidations, points), destroyed);
     this.#found = invalid;
     await this.#log(invalid.filter(deservesAlert), invalidations);
-    const now = ports.clock.wall();
+    const now = expiryTime(ports.clock);
     const { expired, unneeded, keptPoints } = planReview(invalid, invalidations, now);
     const outdated = outdatedDeletions(notes.filter(isDeletionNote), points, this.#options.metadata.image());
     await processInParallel(
@@ -136,7 +137,7 @@ export class InvalidReview {
     points: readonly PointWithContent[],
   ): Promise<InvalidObject[]> {
     const { calls, clusterId, ports } = this.#options;
-    const beganMs = ports.clock.wall();
+    const beganMs = expiryTime(ports.clock);
     const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(attempts, work);
     // When its period has ended, an invalidation gets one last listing before it is deleted.
     const mayHaveObjects = ({ key, untilMs }: ListedInvalidation): boolean =>
@@ -218,7 +219,7 @@ export class InvalidReview {
     if (stored.kind !== 'object' || topic === undefined || invalidation.index < topic.partitions.length)
       return;
     assert(leaderEpoch < invalidation.endEpoch, 'no object of a later leader epoch is deleted');
-    if (keptUntil(invalidation.sinceMs, this.#keepMs) <= ports.clock.wall())
+    if (keptUntil(invalidation.sinceMs, this.#keepMs) <= expiryTime(ports.clock))
       await calls.delete(key, 'period-ended');
   }
 }

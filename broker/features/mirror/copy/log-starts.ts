@@ -1,6 +1,7 @@
 // Compares the start of a local log with that of its source partition. Two clusters apply their retention at different times, so only the
 // records count that the retention of the topic would still keep. All functions reject with KafkaClientError and DiskError.
 
+import { expiryTime } from '../../../../common/port/clock.ts';
 import { RemoteReadError } from '../../../log/read/read-result.ts';
 import { startOffsetOf } from '../../../core/metadata/feature-records/fold.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
@@ -24,7 +25,7 @@ async function firstRetained(
   lookUp: (timestamp: number) => Promise<number>,
 ): Promise<number> {
   const expires = config.cleanupPolicy.includes('delete') && config.retentionMs >= 0;
-  const oldest = expires ? Math.max(0, Math.floor(ports.clock.wall() - config.retentionMs)) : 0;
+  const oldest = expires ? Math.max(0, Math.floor(expiryTime(ports.clock) - config.retentionMs)) : 0;
   const offset = await lookUp(oldest);
   if (offset >= 0) return Math.min(Math.max(start, offset), end);
   // Records without timestamps have an unknown age.

@@ -7,6 +7,7 @@
 // See `docs/internals/mirror-log.md#the-copy`.
 
 import { assert } from '../../../../common/base/assert.ts';
+import { expiryTime } from '../../../../common/port/clock.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -110,7 +111,7 @@ export class StartFollower {
       const remote = tiered.retentionOf(leader, local)?.segments;
       if (remote === undefined) return true;
       const all = { ...local, sealed: [...remote, ...sealed] };
-      return expiredSegments(all, this.#context.ports.clock.wall()) < remote.length;
+      return expiredSegments(all, expiryTime(this.#context.ports.clock)) < remote.length;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       return true;

@@ -8,6 +8,7 @@
 
 import type { KafkaClientError } from '../../../../client/errors.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
+import { expiryTime } from '../../../../common/port/clock.ts';
 import type { SurveyMirrorResponseGroup } from '../../../../common/protocol/generated/survey-mirror.ts';
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import { isOverdue } from '../rules/groups/offset-copy.ts';
@@ -137,7 +138,7 @@ export class GroupRounds {
   async #overdueTopics(topics: ReadonlyMap<string, TopicImage>): Promise<Map<string, Set<TopicImage>>> {
     const { timers, clock, config } = this.#dependencies;
     const retention = { offsetsRetentionMs: config().offsetsRetentionMinutes * 60_000 };
-    const now = clock.wall();
+    const now = expiryTime(clock);
     const byId = new Map<TopicId, TopicImage>(topics.values().map((topic) => [topic.id, topic]));
     const overdue = new Map<string, Set<TopicImage>>();
     await forEachCopiedOffset(timers, activeMachines(this.#dependencies), (groupId, _, value) => {

@@ -2,6 +2,7 @@
 // yet, `share.auto.offset.reset` selects one.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { expiryTime, unknownTime } from '../../../../common/port/clock.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { AutoOffsetReset } from '../../../core/config/offset-reset.ts';
 import {
@@ -65,8 +66,11 @@ async function startOffsetOf(
   if (!leader.knowsHighWatermark) return stateFailure(errorCode.OFFSET_NOT_AVAILABLE);
   const end = leader.highWatermark;
   if (reset.kind !== 'by_duration') return end;
+  // A clock that is ahead would skip records.
+  const now = expiryTime(clock);
+  if (now === unknownTime) return stateFailure(errorCode.OFFSET_NOT_AVAILABLE);
   // `find` resolves to an error code if it fails. If no record is that new, the group starts at the end.
-  const found = await lookUps.find(leader, Math.max(0, clock.wall() - reset.durationMs), end);
+  const found = await lookUps.find(leader, Math.max(0, now - reset.durationMs), end);
   return typeof found === 'number' ? stateFailure(found) : (found?.offset ?? end);
 }
 

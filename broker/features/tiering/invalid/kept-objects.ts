@@ -4,6 +4,7 @@
 // See `docs/internals/histories.md`.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { expiryTime } from '../../../../common/port/clock.ts';
 import type { PossibleLoss } from '../../../../common/protocol/history/possible-losses.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
@@ -39,7 +40,7 @@ export class KeptObjects {
   constructor(context: KeptObjectsContext, leader: PartitionLeader, losses: readonly PossibleLoss[]) {
     this.#context = context;
     this.#leader = leader;
-    this.#judge = new KeepingJudge(leader.leaderEpoch, losses, this.#time);
+    this.#judge = new KeepingJudge(leader.leaderEpoch, losses, this.#time, context.ports.clock.wall());
   }
 
   get count(): number {
@@ -66,7 +67,7 @@ export class KeptObjects {
 
   get #time(): KeepingTime {
     const { ports, config } = this.#context;
-    return { now: ports.clock.wall(), keepMs: config().caudalKeptRecordsMs };
+    return { now: expiryTime(ports.clock), keepMs: config().caudalKeptRecordsMs };
   }
 
   /**

@@ -7,6 +7,7 @@
 // For example, an object has the offsets 100 to 199. The start moves to 120, and a note keeps 100 to 119. When the start moves to 150,
 // a note for 100 to 149 replaces it. Such a note is an invalidation with the field `removed` (`../../bucket/rules/invalidation.ts`).
 
+import { expiryTime } from '../../../../common/port/clock.ts';
 import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import { ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
 import { removalNotes, sourceStartRule } from '../../bucket/rules/removal-notes.ts';
@@ -35,7 +36,7 @@ async function firstKeptOffset(
   let listedEnd = 0;
   let firstKept = Infinity;
   const judgePassed = (laterBytes: number): void => {
-    const facts = { rules, known: [], laterBytes, aheadMsMax, now: ports.clock.wall() };
+    const facts = { rules, known: [], laterBytes, aheadMsMax, now: expiryTime(ports.clock) };
     firstKept = Math.min(firstKept, removalNotes(passed.splice(0), facts)[0]?.offset ?? Infinity);
   };
   for await (const objects of calls.objectsInSteps(prefix, log.logStartOffset)) {

@@ -38,7 +38,7 @@ import type { RemoteObject } from '../../bucket/rules/object-key.ts';
 import { removalNotes } from '../../bucket/rules/removal-notes.ts';
 import { type NoteChanges, notesFor } from '../../bucket/rules/history/loss-notes.ts';
 
-/** The wall-clock time, and the present length of a period. */
+/** The time by which objects expire, and the present length of a period. */
 export interface KeepingTime {
   readonly now: number;
   readonly keepMs: number;
@@ -83,6 +83,7 @@ const isOver = (sinceMs: number, { now, keepMs }: KeepingTime): boolean => now >
 export class KeepingJudge {
   /** The period of a missing invalidation begins here. */
   readonly beganMs: number;
+  readonly #expiryTimeMs: number;
   readonly #leaderEpoch: number;
   /** The losses of the partition whose period has not ended. */
   readonly #losses: readonly PossibleLoss[];
@@ -100,10 +101,16 @@ export class KeepingJudge {
   /** The log at the time when they were found. */
   #log: LogHistory = { startOffset: 0, endOffset: 0, epochs: [] };
 
-  constructor(leaderEpoch: number, losses: readonly PossibleLoss[], time: KeepingTime) {
+  constructor(
+    leaderEpoch: number,
+    losses: readonly PossibleLoss[],
+    time: KeepingTime,
+    wallMs: number = time.now,
+  ) {
     this.#leaderEpoch = leaderEpoch;
     this.#losses = losses.filter(({ atMs }) => !isOver(atMs, time));
-    this.beganMs = Math.ceil(time.now);
+    this.beganMs = Math.ceil(wallMs);
+    this.#expiryTimeMs = time.now;
   }
 
   /** The kept objects that an administrator should know of. */
@@ -220,7 +227,13 @@ export class KeepingJudge {
     if (rules.length > 0 && time.keepMs > 0) {
       const passed = garbage.filter(({ endOffset }) => endOffset <= logStartOffset);
       const aheadMsMax = config.messageTimestampAfterMaxMs;
-      this.#removalNotes = removalNotes(passed, { rules, known, laterBytes, aheadMsMax, now: this.beganMs });
+      this.#removalNotes = removalNotes(passed, {
+        rules,
+        known,
+        laterBytes,
+        aheadMsMax,
+        now: this.#expiryTimeMs,
+      });
     }
     // `isFull`: the later records alone reach `retention.bytes`.
     // The size-based retention of a source stops within nearly each object of the copy. Those notes must not hold the objects back.

@@ -18,6 +18,7 @@
 // - The *garbage* of a listing are the objects that may be deleted.
 
 import { assert } from '../../../../common/base/assert.ts';
+import { expiryTime } from '../../../../common/port/clock.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import { leaderEpochJump } from '../../../core/metadata/feature-records/restore-state.ts';
@@ -243,7 +244,7 @@ export class LeaderObjectManager {
       const config = { ...lag, cleanupPolicy: ['delete'] as const };
       const { logStartOffset } = log;
       return log.segments[
-        expiredSegments({ ...facts, logStartOffset, config }, this.#context.ports.clock.wall())
+        expiredSegments({ ...facts, logStartOffset, config }, expiryTime(this.#context.ports.clock))
       ]!.baseOffset;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;

@@ -9,6 +9,7 @@
 // A *survey* is the result of one listing. `leader-object-manager.ts` explains the other terms.
 
 import { assert } from '../../../../common/base/assert.ts';
+import { expiryTime } from '../../../../common/port/clock.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { generationOf, leaderEpochJump } from '../../../core/metadata/feature-records/restore-state.ts';
 import { type ObjectSummary, spanOf } from '../../bucket/rules/object-summary.ts';
@@ -188,7 +189,7 @@ export class ObjectInventory {
       hasGaps: () => this.gaps.length > 0,
       mayWrite: mayWrite(),
       deletableBelow,
-      hasEndedPeriod: (sinceMs) => ports.clock.wall() >= sinceMs + config().caudalKeptRecordsMs,
+      hasEndedPeriod: (sinceMs) => expiryTime(ports.clock) >= sinceMs + config().caudalKeptRecordsMs,
       deletesInvalid: () => mayDeleteInvalid(this.place.leader, deletableBelow),
     });
     if (kind !== 'ends') return kind;

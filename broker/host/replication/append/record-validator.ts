@@ -85,12 +85,14 @@ export class RecordValidator {
   rulesFor({ topic, partition }: Omit<ProducedBatch, 'records'>): RecordRules {
     const { config, name } = topic;
     const usesAppendTime = config.messageTimestampType === 'LogAppendTime';
-    const now = this.#options.clock.wall();
+    const { clock } = this.#options;
+    const now = clock.wall();
+    const { earliestMs = now, latestMs = now } = clock.doubt?.() ?? {};
     return {
       place: `${name}-${partition}`,
       needsKeys: isCompacted(config),
-      oldest: usesAppendTime ? Number.NEGATIVE_INFINITY : now - config.messageTimestampBeforeMaxMs,
-      newest: usesAppendTime ? Number.POSITIVE_INFINITY : now + config.messageTimestampAfterMaxMs,
+      oldest: usesAppendTime ? Number.NEGATIVE_INFINITY : earliestMs - config.messageTimestampBeforeMaxMs,
+      newest: usesAppendTime ? Number.POSITIVE_INFINITY : latestMs + config.messageTimestampAfterMaxMs,
     };
   }
 

@@ -1,0 +1,168 @@
+// The clock that all parts of a broker get. It is the clock of the machine, until that jumps against the
+// monotonic clock or the other brokers contradict it. It then knows a second time:
+//
+//   last outcome      `wall`, which dates new data   `expiryTime`
+//   waiting           the later time                 nothing expires
+//   agreed            the time of the majority       the same
+//   disputed, alone   the later time                 the earlier time
+//
+// So in doubt, data lives longer. A jump is found by the first reading after it, and needs no timer.
+
+import type { MonotonicMs, WallMs } from '../../common/base/brand.ts';
+import { type Clock, type TimeRange, unknownTime } from '../../common/port/clock.ts';
+import type { ClockReport } from '../core/health/clock-comparison.ts';
+import { type ClockOutcome, clockToleranceMs, type ClockVerdict } from '../core/health/clock-rule.ts';
+import type { BrokerPorts } from '../ports.ts';
+
+/** A broker without a second clock believes a jump after this time. Its machine may have slept. */
+export const distrustMs = 3_600_000;
+/** A smaller step of the wall clock needs no look at the monotonic clock. */
+const uncheckedStepMs = 1_000;
+/** A clock must come this close to be trusted again. Otherwise the time would jump to and fro at the limit. */
+const closeMs = clockToleranceMs / 2;
+/** An answer that has taken longer proves only that its time has passed. */
+const answerMsMax = 3_000;
+
+/** A base is a wall clock minus the monotonic clock. It is constant while both run alike. */
+interface ClockBases {
+  readonly earliest: number;
+  readonly latest: number;
+}
+
+const isNear = ({ earliest, latest }: ClockBases, base: number, limitMs: number): boolean =>
+  Math.abs(earliest - base) <= limitMs && Math.abs(latest - base) <= limitMs;
+
+export class TrustedClock implements Clock {
+  /** The function of the machine itself, because each request calls it many times. */
+  readonly monotonic: () => MonotonicMs;
+  /** The value of `caudal.health.enable`. */
+  isEnabled: () => boolean = () => true;
+  readonly #machine: Clock;
+  readonly #logger: BrokerPorts['logger'];
+  #outcome: ClockOutcome;
+  #machineBase: number;
+  #checkedWallMs: number;
+  /** Undefined while nothing contradicts the machine. */
+  #other: ClockBases | undefined;
+  /** Monotonic. Infinity after a majority has contradicted the machine. */
+  #distrustEndsAt = Infinity;
+
+  constructor({ clock, logger }: Pick<BrokerPorts, 'clock' | 'logger'>, hasPeers: boolean) {
+    this.monotonic = clock.monotonic.bind(clock);
+    this.#machine = clock;
+    this.#logger = logger;
+    this.#outcome = hasPeers ? 'waiting' : 'alone';
+    this.#checkedWallMs = clock.wall();
+    this.#machineBase = this.#checkedWallMs - clock.monotonic();
+  }
+
+  wall(): WallMs {
+    const machineMs = this.#machine.wall();
+    if (this.#other === undefined && Math.abs(machineMs - this.#checkedWallMs) < uncheckedStepMs)
+      return machineMs;
+    const { wallMs, monotonicMs } = this.report();
+    if (this.#other === undefined) return wallMs as WallMs;
+    const otherMs = Math.floor(this.#other.latest + monotonicMs);
+    return (this.#outcome === 'agreed' ? otherMs : Math.max(otherMs, wallMs)) as WallMs;
+  }
+
+  doubt(): TimeRange | undefined {
+    const nowMs = this.wall();
+    if (this.#outcome === 'waiting' && this.isEnabled())
+      return { earliestMs: unknownTime, latestMs: nowMs, isAgreed: false };
+    if (this.#other === undefined) return undefined;
+    const machineMs = this.#checkedWallMs;
+    const otherMs = Math.floor(this.#other.earliest + this.monotonic());
+    const isAgreed = this.#outcome === 'agreed';
+    return {
+      isAgreed,
+      earliestMs: (isAgreed ? nowMs : Math.min(otherMs, machineMs)) as WallMs,
+      // All clocks may have jumped, and the next verdict will say so.
+      latestMs: Math.max(nowMs, machineMs) as WallMs,
+    };
+  }
+
+  /** True if the last reading has found a second time. */
+  get isContradicted(): boolean {
+    return this.#other !== undefined;
+  }
+
+  /** How far the machine is ahead of the time that contradicts it. 0 if none does. */
+  aheadMs(): number {
+    this.report();
+    return this.#other === undefined ? 0 : this.#aheadOf(this.#other);
+  }
+
+  /** Reads the clocks of the machine, and looks for a jump. */
+  report(): ClockReport {
+    const monotonicMs = this.monotonic();
+    const wallMs = this.#machine.wall();
+    const before = this.#machineBase;
+    this.#checkedWallMs = wallMs;
+    this.#machineBase = wallMs - monotonicMs;
+    if (Math.abs(this.#machineBase - before) > clockToleranceMs) {
+      this.#distrustEndsAt = monotonicMs + distrustMs;
+      this.#contradict(this.#other ?? { earliest: before, latest: before }, 'it has jumped');
+    }
+    const hasEnded = this.#outcome === 'alone' && monotonicMs >= this.#distrustEndsAt;
+    if (this.#other !== undefined && (hasEnded || !this.isEnabled())) this.#trustMachine();
+    return { wallMs, monotonicMs };
+  }
+
+  /** Takes the answer to a heartbeat. A controller of Apache Kafka or of release 0.3.0 sends no verdict. */
+  accept(verdict: ClockVerdict | undefined, askedAtMs: number): void {
+    const { monotonicMs } = this.report();
+    if (verdict === undefined || verdict.outcome === 'alone') {
+      if (this.#other === undefined || this.#distrustEndsAt < Infinity) this.#outcome = 'alone';
+      return;
+    }
+    const isLate = monotonicMs - askedAtMs > answerMsMax;
+    if (verdict.outcome === 'waiting' || (isLate && this.#outcome !== 'waiting')) return;
+    const bases = { earliest: verdict.earliestMs - monotonicMs, latest: verdict.latestMs - monotonicMs };
+    const isAgreed = verdict.outcome === 'agreed' && !isLate;
+    if (!isAgreed && this.#hasAgreedTimeWithin(bases)) return;
+    this.#outcome = isAgreed ? 'agreed' : 'disputed';
+    this.#distrustEndsAt = isAgreed ? Infinity : monotonicMs + distrustMs;
+    this.#contradict(this.#steady(bases), 'other brokers contradict it');
+  }
+
+  /** A time that once had a majority stays valid during a dispute, unless all clocks have left it. */
+  #hasAgreedTimeWithin({ earliest, latest }: ClockBases): boolean {
+    const base = this.#other?.latest ?? this.#machineBase;
+    const isWithin = base >= earliest - clockToleranceMs && base <= latest + clockToleranceMs;
+    return this.#outcome === 'agreed' && isWithin;
+  }
+
+  /** Each answer has another delay, which must not move the time. */
+  #steady(bases: ClockBases): ClockBases {
+    const known = this.#other ?? bases;
+    const movedMs = Math.max(
+      Math.abs(known.earliest - bases.earliest),
+      Math.abs(known.latest - bases.latest),
+    );
+    return movedMs <= closeMs ? known : bases;
+  }
+
+  #contradict(other: ClockBases, reason: string): void {
+    const isNew = this.#other === undefined;
+    if (isNear(other, this.#machineBase, isNew ? clockToleranceMs : closeMs) || !this.isEnabled())
+      return this.#trustMachine();
+    this.#other = other;
+    if (isNew)
+      this.#logger.warn('the clock of this machine is not trusted, so nothing expires by it', {
+        reason,
+        aheadMs: this.#aheadOf(other),
+      });
+  }
+
+  #trustMachine(): void {
+    if (this.#other === undefined) return;
+    this.#other = undefined;
+    this.#logger.info('the clock of this machine is trusted again');
+  }
+
+  #aheadOf({ earliest, latest }: ClockBases): number {
+    const base = this.#machineBase;
+    return Math.round(base - (base - earliest > latest - base ? earliest : latest));
+  }
+}

@@ -1,0 +1,108 @@
+/** Nothing expires by a clock that the other brokers contradict, and everything by clocks that agree. */
+import assert from 'node:assert/strict';
+import { electOther, withShortReplica } from '../readers/cut-log.ts';
+import { scenario as tieredScenario, type TieredFixture } from '../remote/tiered-fixture.ts';
+import { scenario, scenarioWith } from '../scenario/scenario.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { perishableSettings, monthMs, PerishableData } from './perishable-data.ts';
+
+function story(title: string, play: (fixture: TieredFixture, data: PerishableData) => Promise<void>): void {
+  tieredScenario(
+    title,
+    (fixture) => play(fixture, new PerishableData(fixture)),
+    ({ cluster }) => cluster.settings.push(...perishableSettings),
+  );
+}
+
+story(
+  'nothing expires when the clock of the controller jumps, until all clocks do',
+  async ({ cluster }, data) => {
+    await data.create();
+    assert.equal(cluster.controller, 1);
+    cluster.machine(1).clock.skewMs = monthMs;
+    assert.deepEqual((await data.afterSweeps()).expired, []);
+    for (const { clock } of cluster.machines) clock.skewMs = monthMs;
+    assert.deepEqual((await data.afterSweeps()).alive, []);
+  },
+);
+
+story(
+  'with caudal.health.enable=false, everything expires by one clock',
+  async ({ cluster, admin }, data) => {
+    await data.create();
+    cluster.machine(1).clock.skewMs = monthMs;
+    await admin.set('broker', 'caudal.health.enable', 'false');
+    assert.deepEqual((await data.afterSweeps()).alive, []);
+  },
+);
+
+story(
+  'nothing expires when two brokers start, and one of their clocks is ahead',
+  async ({ cluster }, data) => {
+    await data.create();
+    cluster.kill(1, 2, 3);
+    cluster.machine(1).clock.skewMs = monthMs;
+    await cluster.start([1, 2]);
+    assert.deepEqual((await data.afterSweeps()).expired, []);
+    await cluster.start([3]);
+    assert.deepEqual((await data.afterSweeps()).expired, []);
+  },
+);
+
+story(
+  'a broker whose clock is behind takes writes, and dates nothing too early',
+  async ({ cluster }, data) => {
+    cluster.kill(1, 2, 3);
+    cluster.machine(1).clock.skewMs = -monthMs;
+    await cluster.start([1, 2, 3]);
+    await data.create();
+    cluster.machine(1).clock.skewMs = 0;
+    assert.deepEqual((await data.afterSweeps()).expired, []);
+  },
+);
+
+for (const [direction, skewMs] of [
+  ['ahead', monthMs],
+  ['behind', -monthMs],
+] as const)
+  scenario(`records that a start with a clock ${direction} keeps have their whole period`, async (actors) => {
+    const { cluster } = actors;
+    await withShortReplica(actors);
+    await electOther(actors);
+    for (const startSkewMs of [skewMs, monthMs]) {
+      cluster.kill(1);
+      cluster.machine(1).clock.skewMs = startSkewMs;
+      await cluster.start([1]);
+      await cluster.world.sleep(5_000);
+      assert.equal(cluster.broker(1).storage.store.kept.list().length, 1);
+    }
+    for (const { clock } of cluster.machines) clock.skewMs = 2 * monthMs;
+    await cluster.until(() => cluster.broker(1).storage.store.kept.isEmpty);
+  });
+
+const withFrequentChecks = scenarioWith('log.retention.check.interval.ms=200');
+
+withFrequentChecks(
+  'the time of a file that a late clock has written expires no record',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [2], { 'retention.ms': '600000' });
+    cluster.machine(2).clock.skewMs = -1_800_000;
+    assert.equal(await client.write(2, 'value', { timestamp: cluster.machine(1).clock.wall() }), 0);
+    await cluster.stop(2);
+    await cluster.start([2]);
+    await cluster.world.sleep(5_000);
+    assert.equal(cluster.log(2).logStartOffset, 0);
+  },
+);
+
+withFrequentChecks('retention by size goes on while two clocks disagree', async ({ cluster, client }) => {
+  await cluster.create(orders, [2], { 'retention.bytes': '1' });
+  cluster.kill(1, 2, 3);
+  cluster.machine(1).clock.skewMs = -monthMs;
+  await cluster.start([1, 2]);
+  for (const value of ['first', 'second']) {
+    await cluster.world.sleep(1_000);
+    await client.write(2, value);
+  }
+  await cluster.until(() => cluster.log(2).logStartOffset > 0);
+});
