@@ -15,6 +15,7 @@
 import { Tasks, timedOut } from '../common/flow/tasks.ts';
 import type { BucketStatus } from '../common/admin-api/bucket-status.ts';
 import type { MetricRegistry } from '../common/base/metrics.ts';
+import type { Budgets } from './budget/budgets.ts';
 import type { ConfigCache } from './core/config/config-cache.ts';
 import type { BrokerConfig } from './core/config/config-tables.ts';
 import type { ListenerAddress } from './core/config/listener-config.ts';
@@ -208,6 +209,10 @@ export class Broker {
 
   get clock(): TrustedClock {
     return this.#context.clock;
+  }
+
+  get budgets(): Budgets {
+    return this.#context.ports.budgets;
   }
 
   /** Undefined if this broker is a cluster of its own. */

@@ -13,6 +13,7 @@ import type { RecordConverter } from '../common/port/record-converter.ts';
 import type { SchemaChecks } from '../common/port/schema-checks.ts';
 import type { Timers } from '../common/port/timers.ts';
 import type { FileRanges } from '../common/port/file-ranges.ts';
+import type { Budgets } from './budget/budgets.ts';
 
 export interface BrokerPorts {
   readonly clock: Clock;
@@ -26,6 +27,8 @@ export interface BrokerPorts {
   readonly schemaChecks: SchemaChecks;
   readonly cryptography: Cryptography;
   readonly logger: Logger;
+  /** The memory and the file descriptors of the process. */
+  readonly budgets: Budgets;
   /** Only on a system that can send from files. */
   readonly fileRanges?: FileRanges | undefined;
   /** Only if the settings name a bucket. */

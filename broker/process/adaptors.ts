@@ -1,5 +1,7 @@
 // The ports of a broker process, implemented by the adaptors of common/os.
 
+import { budgetTable } from '../budget/budget-table.ts';
+import { createBudgets } from '../budget/budgets.ts';
 import { onDemand } from '../host/on-demand.ts';
 import { conversionLimits, receiveBufferBytes, schemaCheckLimits, tlsHandshakeMs } from '../limits.ts';
 import { nodeCrc32c } from '../../common/os/checksum.ts';
@@ -15,6 +17,7 @@ import type { RecordConverter } from '../../common/port/record-converter.ts';
 import type { SchemaChecks } from '../../common/port/schema-checks.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { lateFileRanges } from './late-file-ranges.ts';
+import { processLimits } from './process-limits.ts';
 
 /** Loads the codecs when they are first needed: they take 6 MB, and the broker seldom decompresses a batch. */
 const codecs = async (): Promise<Compression> =>
@@ -56,6 +59,7 @@ function lazySchemaChecks(logger: Logger): SchemaChecks {
 export function portsFor(logger: Logger): BrokerPorts {
   const fileRanges = lateFileRanges(logger);
   return {
+    budgets: createBudgets(budgetTable(processLimits())),
     fileRanges,
     clock: systemClock,
     timers: systemTimers,

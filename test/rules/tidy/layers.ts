@@ -33,7 +33,7 @@ export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> 
   ].map((name) => `broker/core/${name}`),
 };
 const { ground, core } = shortNames;
-const brokerGround = [...ground, 'broker/limits.ts', 'broker/ports.ts'];
+const brokerGround = [...ground, 'broker/budget', 'broker/limits.ts', 'broker/ports.ts'];
 /** The folders and files of `broker/host`, from the lowest to the highest. Each may import only those before it. */
 const host = [
   'on-demand.ts',
@@ -82,13 +82,14 @@ const common: readonly Layer[] = [
 ];
 
 const broker: readonly Layer[] = [
-  ...rows('pure', ['common/base', 'common/port'], 'broker/limits.ts', 'broker/ports.ts'),
+  ...rows('pure', ['common/base'], 'broker/budget'),
+  ...rows('pure', ['common/base', 'common/port', 'broker/budget'], 'broker/limits.ts', 'broker/ports.ts'),
   ...rows('pure', ['common/base'], 'broker/core/raft'),
   ...rows('pure', ['common/base', 'common/protocol'], 'broker/core/metadata'),
   // The state machines do not import each other.
   ...rows(
     'pure',
-    ['common/base', 'common/protocol', ...metadata],
+    ['common/base', 'common/protocol', 'broker/budget', ...metadata],
     ...core.filter((path) => !/(?:raft|metadata|placement|balance|controller)$/.test(path)),
   ),
   // New topics, the balancer and a restore spread replicas by the same rules.
@@ -132,7 +133,7 @@ const broker: readonly Layer[] = [
   ),
   ...rows('portable', [...brokerInside, 'broker/config.ts', 'broker/parts'], 'broker/broker.ts'),
   ...rows('real', ['common'], 'broker/os', 'broker/telemetry'),
-  ...rows('real', ['common', 'broker/limits.ts'], 'broker/http'),
+  ...rows('real', ['common', 'broker/budget', 'broker/limits.ts'], 'broker/http'),
   ...rows('real', ['common', 'broker/limits.ts', 'broker/http', ...metadata, ...host], 'broker/admin'),
   ...rows('real', ['common', 'broker'], 'broker/offline', 'broker/process', 'broker/main.ts'),
 ];
@@ -176,7 +177,11 @@ const features: readonly Layer[] = Object.entries(featureUses).flatMap(([name, u
   // A mirror is a Kafka client of its source cluster.
   const client = name === 'mirror' ? ['client'] : [];
   return [
-    ...rows('pure', [...ground, 'broker/limits.ts', ...core, ...uses.map(rulesOf)], rulesOf(name)),
+    ...rows(
+      'pure',
+      [...ground, 'broker/budget', 'broker/limits.ts', ...core, ...uses.map(rulesOf)],
+      rulesOf(name),
+    ),
     ...rows('real', [...below, ...adaptors, folder], `${folder}/real`),
     ...rows('portable', [...below, ...client], folder),
   ];

@@ -11,6 +11,8 @@
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import type { Prng } from '../../../common/base/prng.ts';
 import { type Logger, silentLogger } from '../../../common/port/logger.ts';
+import { type BudgetTable, budgetTable } from '../../../broker/budget/budget-table.ts';
+import { createBudgets } from '../../../broker/budget/budgets.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
 import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { noCompression } from './no-compression.ts';
@@ -50,7 +52,7 @@ const slownessMax = 50;
 interface Life {
   readonly process: SimProcess;
   readonly disk: SimDisk;
-  readonly ports: BrokerPorts & { readonly network: SimHost };
+  readonly ports: Omit<BrokerPorts, 'budgets'> & { readonly network: SimHost };
 }
 
 export class SimMachine {
@@ -65,6 +67,8 @@ export class SimMachine {
   ownBucket: SimBucket | undefined;
   /** The memory limit that its brokers are told of. Nothing enforces it. */
   memoryBytesMax: number | undefined;
+  /** For the brokers that start from now on. */
+  budgetTable: BudgetTable = budgetTable();
   /** For the processes that start from now on. */
   logger: Logger;
   readonly #world: MachineSurroundings;
@@ -85,9 +89,10 @@ export class SimMachine {
     this.#life = this.#begin((process) => this.#emptyDisk(process));
   }
 
-  /** Ports of the current process. */
-  get ports(): Life['ports'] {
-    const ports = { ...this.#life.ports, memoryBytesMax: this.memoryBytesMax };
+  /** Ports of the current process, with empty budgets. Those of a running broker are in `broker.budgets`. */
+  get ports(): BrokerPorts & Life['ports'] {
+    const budgets = createBudgets(this.budgetTable);
+    const ports = { ...this.#life.ports, budgets, memoryBytesMax: this.memoryBytesMax };
     const bucket = this.hasBucket ? (this.ownBucket ?? this.#world.bucket)?.open(ports.timers) : undefined;
     return bucket === undefined ? ports : { ...ports, bucket };
   }

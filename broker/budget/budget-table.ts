@@ -1,0 +1,110 @@
+// Divides the memory and the file descriptors of the process. docs/internals/budgets.md explains the design.
+//
+//   memory = reserves + caches + pool
+//
+// All budgets of memory share the pool, because few brokers need all of them at once. Each has a floor that the others cannot take, and
+// a maximum. State takes its part of the pool first, because it cannot be dropped. Buffers get the rest.
+
+const mib = 1024 * 1024;
+
+export interface ProcessLimits {
+  /** The limit of the container, or else the memory of the machine. */
+  readonly memoryBytes: number;
+  readonly heapBytes: number;
+  readonly openFiles: number;
+}
+
+/** For tools and simulations, which read no limits. */
+export const ampleLimits: ProcessLimits = { memoryBytes: 2 ** 36, heapBytes: 2 ** 35, openFiles: 2 ** 20 };
+
+export interface Share {
+  readonly floor: number;
+  readonly max: number;
+}
+
+/** Fractions of `stateBytes`. */
+const stateShares: Record<StateKind, Share> = {
+  producers: { floor: 1 / 16, max: 3 / 4 },
+  transactions: { floor: 1 / 32, max: 3 / 4 },
+  groups: { floor: 1 / 16, max: 3 / 4 },
+  shares: { floor: 1 / 64, max: 1 / 2 },
+  schemas: { floor: 1 / 64, max: 3 / 4 },
+  fetchSessions: { floor: 1 / 64, max: 1 / 4 },
+};
+
+/** Fractions of `poolBytes`. */
+const bufferShares: Record<BufferKind, Share> = {
+  requests: { floor: 1 / 16, max: 1 / 2 },
+  responses: { floor: 1 / 16, max: 1 / 4 },
+  connections: { floor: 1 / 16, max: 3 / 4 },
+};
+
+export type StateKind = 'producers' | 'transactions' | 'groups' | 'shares' | 'schemas' | 'fetchSessions';
+export type BufferKind = 'requests' | 'responses' | 'connections';
+/** `descriptors` counts the connections of clients. All others count bytes. */
+export type BudgetKind = StateKind | BufferKind | 'descriptors';
+
+export const stateKinds = Object.keys(stateShares) as readonly StateKind[];
+export const bufferKinds = Object.keys(bufferShares) as readonly BufferKind[];
+
+export interface BudgetTable {
+  readonly limits: ProcessLimits;
+  /** Bytes that clients cannot take. `peers` is for the requests and responses of other brokers. */
+  readonly reserves: Readonly<Record<'runtime' | 'garbage' | 'peers' | 'quorum' | 'log', number>>;
+  readonly caches: Readonly<Record<'tail' | 'freeChunks' | 'indexes' | 'readAhead', number>>;
+  readonly poolBytes: number;
+  /** The part of the pool that state may take. It fits in the heap. */
+  readonly stateBytes: number;
+  /** Descriptors that clients cannot take. `log` is for the write-ahead log, snapshots and other files that are no segments. */
+  readonly files: Readonly<Record<'runtime' | 'peers' | 'log' | 'segments', number>>;
+  readonly shares: Readonly<Record<BudgetKind, Share>>;
+}
+
+export const sumOf = (amounts: Readonly<Record<string, number>>): number =>
+  Object.values(amounts).reduce((sum, amount) => sum + amount, 0);
+
+function scaled<Kind extends string>(shares: Record<Kind, Share>, bytes: number): Record<Kind, Share> {
+  const entries = Object.entries<Share>(shares).map(([kind, { floor, max }]) => [
+    kind,
+    { floor: Math.floor(floor * bytes), max: Math.floor(max * bytes) },
+  ]);
+  return Object.fromEntries(entries) as Record<Kind, Share>;
+}
+
+function reservedFiles(openFiles: number): BudgetTable['files'] {
+  const part = (divisor: number, max: number): number => Math.min(max, Math.floor(openFiles / divisor));
+  return { runtime: part(8, 128), peers: part(8, 1024), log: part(8, 512), segments: part(4, 4096) };
+}
+
+/** Tests make single budgets tiny with `maxima`. */
+export function budgetTable(
+  limits: ProcessLimits = ampleLimits,
+  maxima: Readonly<Partial<Record<BudgetKind, number>>> = {},
+): BudgetTable {
+  const part = (divisor: number, mibMax: number = Infinity): number =>
+    Math.min(mibMax * mib, Math.floor(limits.memoryBytes / divisor));
+  const reserves = {
+    runtime: Math.max(part(4, 64), part(8)),
+    garbage: part(8),
+    peers: part(16),
+    quorum: part(128, 64),
+    log: part(32, 64),
+  };
+  const caches = {
+    tail: part(32, 32),
+    freeChunks: part(32, 32),
+    indexes: part(32, 32),
+    readAhead: part(16, 128),
+  };
+  const poolBytes = limits.memoryBytes - sumOf(reserves) - sumOf(caches);
+  const stateBytes = Math.floor(Math.min(poolBytes * 0.65, limits.heapBytes * 0.55));
+  const files = reservedFiles(limits.openFiles);
+  const descriptors = limits.openFiles - sumOf(files);
+  const shares = {
+    ...scaled(stateShares, stateBytes),
+    ...scaled(bufferShares, poolBytes),
+    descriptors: { floor: descriptors, max: descriptors },
+  };
+  for (const [kind, max] of Object.entries(maxima)) shares[kind as BudgetKind] = { floor: max, max };
+  return { limits, reserves, caches, poolBytes, stateBytes, files, shares };
+}
