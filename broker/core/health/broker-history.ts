@@ -42,6 +42,8 @@ const stalledMs = 2_500;
 /** When a shared stall ends, some brokers report that before the others. So a later report must confirm a stall. */
 const stallConfirmationMs = 750;
 const slowConfirmationMs = 4_000;
+/** Several syncs of this length have taken seconds before the suspicion began. */
+const verySlowMs = 700;
 
 export const isOfDisk = (cause: SicknessCause | undefined): boolean =>
   cause === 'stalled-disk' || cause === 'slow-disk';
@@ -52,14 +54,16 @@ export const isOfLinks = (cause: SicknessCause | undefined): boolean =>
 export const isRecovering = ({ goodSince = Infinity }: BrokerHistory, now: number): boolean =>
   now - goodSince >= recoveringMs;
 
+function confirmationMsOf({ cause, measuredMs }: Symptom): number {
+  if (cause === 'stalled-disk') return measuredMs >= stalledMs ? stallConfirmationMs : slowConfirmationMs;
+  return measuredMs >= verySlowMs ? slowConfirmationMs / 2 : slowConfirmationMs;
+}
+
 function confirmed(symptom: Symptom, suspectedMs: number): Symptom | undefined {
   if (!isOfDisk(symptom.cause)) return symptom;
   // The duration names the cause, whether the sync is pending or has ended. So it does not change with each sync.
   const cause = symptom.measuredMs >= stalledMs ? 'stalled-disk' : 'slow-disk';
-  const isStalledNow = cause === 'stalled-disk' && symptom.cause === cause;
-  return suspectedMs >= (isStalledNow ? stallConfirmationMs : slowConfirmationMs)
-    ? { ...symptom, cause }
-    : undefined;
+  return suspectedMs >= confirmationMsOf(symptom) ? { ...symptom, cause } : undefined;
 }
 
 export function nextHistory(before: BrokerHistory, observation: BrokerObservation): BrokerHistory {

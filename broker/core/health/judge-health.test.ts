@@ -94,6 +94,12 @@ class JudgedCluster extends ClusterFixture {
 const cases: readonly (readonly [string, Record<number, Condition>, string])[] = [
   ['one slow disk', { 1: slow }, '1 slow-disk demoted'],
   ['one stalled disk', { 1: stalled }, '1 stalled-disk demoted'],
+  ['a disk that is slow for 3 s', { 1: (ms) => (ms < 2_000 ? {} : slow(ms)) }, ''],
+  [
+    'a disk that is very slow for 3 s',
+    { 1: (ms) => (ms < 2_000 ? {} : syncing(1_200)(ms)) },
+    '1 slow-disk demoted',
+  ],
   ['three slow disks', { 1: slow, 2: syncing(100), 3: syncing(100) }, ''],
   ['two slow disks', { 1: slow, 2: slow }, ''],
   ['a disk that is slower, but quick', { 1: syncing(90) }, ''],

@@ -16,7 +16,7 @@ const cutMs = 2_000;
 /** Longer than `cutMs`, so that a culprit is found first. */
 const badLinkMs = 3_000;
 /** When a broker is heard again, its other links may just have healed too. The probes notice that in this time. */
-const healingMs = 1_100;
+const healingMs = 700;
 
 export function silentLinks(reports: readonly ReceivedReport[], now: number): SilentLink[] {
   const silent: SilentLink[] = [];

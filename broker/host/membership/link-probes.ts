@@ -37,7 +37,7 @@ interface ProbedLink {
 const lateMs = 200;
 /** Most names are right by then, and the balancer has not given the leaderships back yet. */
 const restartMs = steadyMs - 8_000;
-const pauseMs = 400;
+const pauseMs = 200;
 const timeoutMs = 3_000;
 /** A probe gets this time for its answer. */
 const answerMs = 1_000;
