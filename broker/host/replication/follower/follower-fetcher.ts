@@ -411,9 +411,9 @@ export class FollowerFetcher implements FollowerSource {
   }
 
   /** Waits, or returns early when something has changed. */
-  async #pause(ms: number): Promise<void> {
+  #pause(ms: number): Promise<unknown> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#wake = resolve;
-    await (ms === Infinity ? promise : this.#options.tasks.withTimeout(promise, ms));
+    return ms === Infinity ? promise : this.#options.tasks.withTimeout(promise, ms);
   }
 }
