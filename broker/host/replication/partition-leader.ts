@@ -152,7 +152,7 @@ export class PartitionLeader implements RuledLeader {
   }
 
   get highWatermark(): Offset {
-    return this.#replica.highWatermark;
+    return this.stored.highWatermark;
   }
 
   get lastStableOffset(): Offset {
@@ -335,6 +335,13 @@ export class PartitionLeader implements RuledLeader {
     this.#countInSync();
   }
 
+  /** Each fetch calls it for each partition, so it creates no closure. */
+  #follower(id: number): FollowerProgress | undefined {
+    const followers = this.#followers;
+    for (let at = 0; at < followers.length; at++) if (followers[at]!.id === id) return followers[at];
+    return undefined;
+  }
+
   #countInSync(): void {
     this.#inSync = this.#followers.filter(({ id }) => this.isr.mayContain(id));
     for (const follower of this.#inSync) follower.fetchedOutsideAt = -Infinity;
@@ -386,7 +393,7 @@ export class PartitionLeader implements RuledLeader {
    * epoch.
    */
   followerError(id: number, brokerEpoch: number): ErrorCode | undefined {
-    if (this.#followers.every((follower) => follower.id !== id)) return errorCode.UNKNOWN_LEADER_EPOCH;
+    if (this.#follower(id) === undefined) return errorCode.UNKNOWN_LEADER_EPOCH;
     const broker = this.#context.brokers().get(id as BrokerId);
     const isActive = broker !== undefined && !broker.fenced;
     return isActive && (brokerEpoch === copyingEpoch || brokerEpoch === broker.epoch)
@@ -400,7 +407,7 @@ export class PartitionLeader implements RuledLeader {
    */
   onFollowerFetch(id: number, brokerEpoch: number, position: FollowerPosition): void {
     if (brokerEpoch === copyingEpoch || positionProblem(this, position) !== undefined) return;
-    const follower = this.#followers.find((one) => one.id === id);
+    const follower = this.#follower(id);
     assert(follower !== undefined, 'the fetch of a broker without this partition was counted');
     const logEndOffset = this.stored.log.writtenOffset;
     const now = this.#context.clock.monotonic();
@@ -415,7 +422,7 @@ export class PartitionLeader implements RuledLeader {
 
   /** The fetches of a follower have skipped this partition up to `lastFetchAt`, because it had all records. */
   onFollowerIdle(id: BrokerId, lastFetchAt: MonotonicMs): void {
-    this.#followers.find((one) => one.id === id)?.onIdle(lastFetchAt);
+    this.#follower(id)?.onIdle(lastFetchAt);
   }
 
   #addCaughtUp(): void {
@@ -464,7 +471,7 @@ export class PartitionLeader implements RuledLeader {
 
   /** The broker epoch that a member of the ISR had at its last fetch; -1 if it is unknown. */
   brokerEpochOf(id: BrokerId): number {
-    return this.#followers.find((one) => one.id === id)?.brokerEpoch ?? -1;
+    return this.#follower(id)?.brokerEpoch ?? -1;
   }
 
   /** The disk rejected the records from `from` on. */
