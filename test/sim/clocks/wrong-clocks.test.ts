@@ -1,9 +1,12 @@
 /** Nothing expires by a clock that the other brokers contradict, and everything by clocks that agree. */
 import assert from 'node:assert/strict';
+import type { Broker } from '../../../broker/broker.ts';
 import { electOther, withShortReplica } from '../readers/cut-log.ts';
 import { scenario as tieredScenario, type TieredFixture } from '../remote/tiered-fixture.ts';
 import { scenario, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { memberSettings } from '../world/cluster-of-three.ts';
+import { startBroker } from '../world/sim-broker.ts';
 import { perishableSettings, monthMs, PerishableData } from './perishable-data.ts';
 
 function story(title: string, play: (fixture: TieredFixture, data: PerishableData) => Promise<void>): void {
@@ -61,33 +64,39 @@ story(
   },
 );
 
-for (const [direction, skewMs] of [
-  ['ahead', monthMs],
-  ['behind', -monthMs],
-] as const)
-  scenario(`records that a start with a clock ${direction} keeps have their whole period`, async (actors) => {
-    const { cluster } = actors;
-    await withShortReplica(actors);
-    await electOther(actors);
-    for (const startSkewMs of [skewMs, monthMs]) {
-      cluster.kill(1);
-      cluster.machine(1).clock.skewMs = startSkewMs;
-      await cluster.start([1]);
-      await cluster.world.sleep(5_000);
-      assert.equal(cluster.broker(1).storage.store.kept.list().length, 1);
-    }
-    for (const { clock } of cluster.machines) clock.skewMs = 2 * monthMs;
-    await cluster.until(() => cluster.broker(1).storage.store.kept.isEmpty);
-  });
+scenario('kept records have their whole period, although each start has a wrong clock', async (actors) => {
+  const { cluster } = actors;
+  await withShortReplica(actors);
+  await electOther(actors);
+  cluster.machine(1).clock.skewMs = -monthMs;
+  // The broker hears no verdict until it has cut its log, as if its first heartbeats were slow.
+  const onOpened = ({ clock, storage }: Broker): void => {
+    const accept = clock.accept.bind(clock);
+    clock.accept = (...answer) => (storage.store.kept.isEmpty ? undefined : accept(...answer));
+  };
+  await startBroker(cluster.machine(1), { settings: [...memberSettings(1), ...cluster.settings], onOpened });
+  await cluster.world.sleep(5_000);
+  cluster.kill(1);
+  cluster.machine(1).clock.skewMs = monthMs;
+  await cluster.start([1]);
+  await cluster.world.sleep(5_000);
+  const { kept } = cluster.broker(1).storage.store;
+  assert.equal(kept.list().length, 1);
+  for (const { clock } of cluster.machines) clock.skewMs = monthMs;
+  await cluster.until(() => kept.isEmpty);
+});
 
 const withFrequentChecks = scenarioWith('log.retention.check.interval.ms=200');
 
 withFrequentChecks(
   'the time of a file that a late clock has written expires no record',
   async ({ cluster, client }) => {
-    await cluster.create(orders, [2], { 'retention.ms': '600000' });
+    await cluster.create(orders, [2], { 'retention.ms': '600000', 'segment.ms': '100' });
     cluster.machine(2).clock.skewMs = -1_800_000;
-    assert.equal(await client.write(2, 'value', { timestamp: cluster.machine(1).clock.wall() }), 0);
+    for (const offset of [0, 1]) {
+      assert.equal(await client.write(2, 'value', { timestamp: cluster.machine(1).clock.wall() }), offset);
+      await cluster.world.sleep(200);
+    }
     await cluster.stop(2);
     await cluster.start([2]);
     await cluster.world.sleep(5_000);
