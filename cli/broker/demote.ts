@@ -1,5 +1,9 @@
 /** `caudal broker demote` and `undemote`. Each changes `broker.demoted`, and waits until the controller has acted. */
-import { describeBrokerProblems, describeCluster } from '../../client/admin/cluster-description.ts';
+import {
+  avoidSickBrokers,
+  describeBrokerProblems,
+  describeCluster,
+} from '../../client/admin/cluster-description.ts';
 import { alterConfigs, type ConfigChange } from '../../client/admin/configs.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { BrokerProblem } from '../../common/admin-api/broker-problem.ts';
@@ -18,8 +22,17 @@ const pauseMs = 200;
 
 const isManual = ({ cause }: BrokerProblem): boolean => cause === 'manual';
 
-const alter = (cluster: Cluster, id: number, change: ConfigChange, validateOnly = false): Promise<void> =>
-  cluster.retry(() => alterConfigs(cluster, { type: 'broker', name: String(id) }, change, { validateOnly }));
+async function alter(
+  cluster: Cluster,
+  id: number,
+  change: ConfigChange,
+  validateOnly = false,
+): Promise<void> {
+  await avoidSickBrokers(cluster, await describeBrokerProblems(cluster));
+  await cluster.retry(() =>
+    alterConfigs(cluster, { type: 'broker', name: String(id) }, change, { validateOnly }),
+  );
+}
 
 /** Returns the problems of the broker as soon as they are as wanted, or else at the timeout. */
 async function problemsWhen(

@@ -5,13 +5,14 @@ import { keptHint } from '../../client/kept/kept-list.ts';
 import { CommandError, printMessage } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { countText, startProgress } from '../terminal/progress.ts';
-import { describeBrokerProblems } from '../../client/admin/cluster-description.ts';
+import { avoidSickBrokers, describeBrokerProblems } from '../../client/admin/cluster-description.ts';
 
 export async function drainCommand(
   cluster: Cluster,
   id: number,
   options: { readonly output: OutputForm },
 ): Promise<void> {
+  await avoidSickBrokers(cluster, await describeBrokerProblems(cluster));
   await setDraining(cluster, id, true);
   const progress = startProgress({ sharesTerminal: false });
   const told = new Set<string>();

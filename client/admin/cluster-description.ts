@@ -111,5 +111,21 @@ export const describeBrokerProblems = async (
 ): Promise<readonly BrokerProblem[] | undefined> =>
   (await describeLocations(cluster, { omitsLosses: true }))?.brokerProblems;
 
+/**
+ * Sends later requests to a broker without a problem, if some broker has one. A broker with a bad disk knows
+ * the verdict, but its metadata may be old, and the requests that it forwards may hang.
+ */
+export async function avoidSickBrokers(
+  cluster: Cluster,
+  problems: readonly BrokerProblem[] = [],
+): Promise<void> {
+  if (problems.length === 0) return;
+  const { brokers } = await describeCluster(cluster);
+  const healthy = brokers.find(
+    ({ id, isFenced }) => !isFenced && problems.every(({ broker }) => broker !== id),
+  );
+  if (healthy !== undefined) cluster.prefer({ host: healthy.host, port: healthy.port });
+}
+
 const byId = (brokers: BrokerDescription[]): BrokerDescription[] =>
   brokers.sort((left, right) => left.id - right.id);

@@ -1,7 +1,12 @@
 /** The state of a whole cluster: its quorum, its brokers, and the partitions that need attention or are moved. */
 import type { StoppingLoss } from '../../common/admin-api/stopping-loss.ts';
 import type { Cluster } from '../cluster.ts';
-import { type BrokerDescription, describeCluster, describeLocations } from './cluster-description.ts';
+import {
+  avoidSickBrokers,
+  type BrokerDescription,
+  describeCluster,
+  describeLocations,
+} from './cluster-description.ts';
 import { listMoves, type Move } from './moves.ts';
 import { describeQuorum, type QuorumDescription } from './quorum-description.ts';
 import type { BrokerProblem } from '../../common/admin-api/broker-problem.ts';
@@ -46,8 +51,9 @@ export interface ClusterStatus {
 
 /** `earlier` is the previous result, if there is one. It gives the remaining time of moves. */
 export async function clusterStatus(cluster: Cluster, earlier?: ClusterStatus): Promise<ClusterStatus> {
-  const { clusterId, brokers } = await describeCluster(cluster);
   const locations = await describeLocations(cluster);
+  await avoidSickBrokers(cluster, locations?.brokerProblems);
+  const { clusterId, brokers } = await describeCluster(cluster);
   const moves = await listMoves(cluster, earlier?.moves);
   const adding = new Map(moves.map((move) => [`${move.topic}-${move.partition}`, move.adding.length]));
   const { topics } = await cluster.metadata(null);
