@@ -117,7 +117,7 @@ export const describeBrokerProblems = async (
  */
 export async function avoidSickBrokers(
   cluster: Cluster,
-  problems: readonly BrokerProblem[] = [],
+  problems: readonly Pick<BrokerProblem, 'broker'>[] = [],
 ): Promise<void> {
   if (problems.length === 0) return;
   const { brokers } = await describeCluster(cluster);

@@ -10,6 +10,7 @@ import {
 import { listMoves, type Move } from './moves.ts';
 import { describeQuorum, type QuorumDescription } from './quorum-description.ts';
 import type { BrokerProblem } from '../../common/admin-api/broker-problem.ts';
+import { RequestTimeoutError } from '../errors.ts';
 
 export interface BrokerStatus extends BrokerDescription {
   /** Null if it is unknown. */
@@ -51,6 +52,17 @@ export interface ClusterStatus {
 
 /** `earlier` is the previous result, if there is one. It gives the remaining time of moves. */
 export async function clusterStatus(cluster: Cluster, earlier?: ClusterStatus): Promise<ClusterStatus> {
+  try {
+    return await readStatus(cluster, earlier);
+  } catch (error) {
+    if (!(error instanceof RequestTimeoutError) || cluster.controllerId < 0) throw error;
+    // The broker for admin requests may be cut off from the active controller, and then knows no verdict.
+    await avoidSickBrokers(cluster, [{ broker: cluster.controllerId }]);
+    return readStatus(cluster, earlier);
+  }
+}
+
+async function readStatus(cluster: Cluster, earlier: ClusterStatus | undefined): Promise<ClusterStatus> {
   const locations = await describeLocations(cluster);
   await avoidSickBrokers(cluster, locations?.brokerProblems);
   const { clusterId, brokers } = await describeCluster(cluster);

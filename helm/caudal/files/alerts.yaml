@@ -167,6 +167,14 @@ groups:
         annotations:
           summary: An administrator demoted broker {{ $labels.sick_broker }} more than an hour ago
           description: Its partitions have one in-sync replica fewer. Run `caudal broker undemote ID` when the broker is healthy.
+      # A single broker has no findings, but notices a jump of its clock.
+      - alert: CaudalClockWrong
+        expr: caudal_clock_error_seconds != 0 unless on (namespace, job, instance) caudal_broker_sick{cause="wrong-clock"}
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of {{ or $labels.pod $labels.instance }} is wrong by {{ $value | humanizeDuration }}
+          description: Repair the time service of the machine. A single broker believes the new time after an hour or a restart, and then deletes what has expired by it.
       - alert: CaudalDiskStalled
         expr: max by (namespace, pod, instance) (caudal_disk_pending_seconds) > 30
         labels: {severity: critical}

@@ -138,6 +138,20 @@ test(
         alert_rule_test: [{ eval_time: '2m', alertname: 'CaudalBrokerSick', exp_alerts: alerts }],
       },
       {
+        name: 'a wrong clock fires one alert, with or without a finding',
+        interval: '1m',
+        input_series: [
+          ...finding('wrong-clock'),
+          ...Object.entries({ a: 99, single: -99, right: 0 }).map(([instance, seconds]) => ({
+            series: `caudal_clock_error_seconds{instance="${instance}"}`,
+            values: `${seconds}x5`,
+          })),
+        ],
+        promql_expr_test: [
+          firing(2, ['alertname="CaudalBrokerSick"', 'alertname="CaudalClockWrong",instance="single"']),
+        ],
+      },
+      {
         name: 'a short sickness fires nothing, and a demotion by hand only after an hour',
         interval: '1m',
         input_series: [...finding('slow-disk', '1 stale'), ...finding('manual')],

@@ -38,3 +38,24 @@ for (const [name, sentence] of [
       for (const writer of writers) writer.isFinishing = true;
     });
   });
+
+test('the status through a broker that is cut off from the controller shows that it is fenced', async () => {
+  const world = new SimWorld(1);
+  const cluster = new SickCluster(world, { brokers: 3, racks: 0, settings: [] });
+  await world.run(async () => {
+    await cluster.begin();
+    const server = cluster.server(2);
+    sicknesses['cut-pair']!.begin({
+      world,
+      server,
+      peers: [cluster.server(cluster.controller!)],
+      severity: 0,
+    });
+    await world.sleep(12_000);
+    const { brokers } = await clusterStatus(new SimClient(cluster.newMachine(), [server.machine]).cluster);
+    assert.deepEqual(
+      brokers.map(({ isFenced }) => isFenced),
+      [false, true, false],
+    );
+  });
+});

@@ -1227,6 +1227,18 @@ spec:
             severity: warning
             team: data
         -
+          alert: CaudalClockWrong
+          annotations:
+            description: Repair the time service of the machine. A single broker believes the
+              new time after an hour or a restart, and then deletes what has expired by it.
+            summary: The clock of {{ or $labels.pod $labels.instance }} is wrong by {{ $value
+              | humanizeDuration }}
+          expr: caudal_clock_error_seconds != 0 unless on (namespace, job, instance) caudal_broker_sick{cause="wrong-clock"}
+          for: 1m
+          labels:
+            severity: warning
+            team: data
+        -
           alert: CaudalDiskStalled
           annotations:
             description: Check the node and the volume. Producers wait, unless other brokers
