@@ -61,6 +61,7 @@ class Fixture {
       lagMaxMs: () => this.lagMaxMs,
     });
     const lateFollowers = new LateFollowers({
+      diskPendingMs: () => 0,
       ports: { clock, logger: silentLogger },
       tasks: new Tasks({ clock, timers: this.timers }, 'test'),
       brokers: () => brokers,

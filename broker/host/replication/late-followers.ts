@@ -20,9 +20,12 @@ export interface LateFollowersOptions {
   readonly tasks: Tasks;
   readonly brokers: () => BrokersImage;
   readonly config: () => LateFollowersConfig;
+  /** The age of the oldest unfinished write of this broker. */
+  readonly diskPendingMs: () => number;
 }
 
 const heldMsMin = 2_000;
+const lateDiskMs = 200;
 const warningPeriodMs = 30_000;
 
 export class LateFollowers implements FollowerWatch {
@@ -71,6 +74,8 @@ export class LateFollowers implements FollowerWatch {
   #checkAll(): number {
     const { ports, config } = this.#options;
     if (!config().caudalHealthEnable) this.#watched.clear();
+    // The stall may be shared, and a follower has only met it first. So this time does not count.
+    if (this.#options.diskPendingMs() >= lateDiskMs) return heldCheckMs;
     const now = ports.clock.monotonic();
     const limits = { now, heldMsMax: this.#heldMsMax, dropped: this.#dropped };
     for (const [leader, held] of this.#watched)

@@ -132,3 +132,21 @@ test('the only voter goes on answering heartbeats while its disk stalls', async 
     assert.doesNotMatch(log, /no controller answers/);
   });
 });
+
+test('the follower that meets a shared stall first stays in sync', async () => {
+  const cluster = new SickCluster(new SimWorld(1), { brokers: 3, racks: 0, settings: [] });
+  const { world, servers } = cluster;
+  await world.run(async () => {
+    await cluster.begin();
+    await world.sleep(2_000);
+    cluster.server(3).machine.device.stall();
+    const writer = new TimedWriter(cluster, 0, 700);
+    await world.sleep(150);
+    for (const id of [1, 2]) cluster.server(id).machine.device.stall();
+    await world.sleep(3_500);
+    for (const { machine } of servers) machine.device.cure();
+    await world.sleep(2_000);
+    assert.ok(longestMs([writer]) > 3_000);
+    assert.deepEqual(cluster.lostRoles, []);
+  });
+});
