@@ -52,7 +52,9 @@ export function diskSymptom(
   const isLate = disk.pendingMs >= lateMs;
   if (isLate && disk.pendingMs > disk.syncMs && areMost(hasOvertaken))
     return { ...shared, cause: 'stalled-disk', measuredMs: disk.pendingMs };
-  if ((isLate || disk.idleMs <= freshMs) && areMost(({ syncMs }) => isSlower(disk.syncMs, syncMs)))
+  // A slow disk finishes a sync less often, and other calls wait for it in between.
+  const isFresh = isLate || disk.idleMs <= freshMs + 2 * disk.syncMs;
+  if (isFresh && areMost(({ syncMs }) => isSlower(disk.syncMs, syncMs)))
     return { ...shared, cause: 'slow-disk', measuredMs: disk.syncMs };
   return undefined;
 }

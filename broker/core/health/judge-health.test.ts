@@ -100,6 +100,7 @@ const cases: readonly (readonly [string, Record<number, Condition>, string])[] =
     { 1: (ms) => (ms < 2_000 ? {} : syncing(1_200)(ms)) },
     '1 slow-disk demoted',
   ],
+  ['a slow disk with other calls between its syncs', { 1: syncing(1_400, 2_000) }, '1 slow-disk demoted'],
   ['three slow disks', { 1: slow, 2: syncing(100), 3: syncing(100) }, ''],
   ['two slow disks', { 1: slow, 2: slow }, ''],
   ['a disk that is slower, but quick', { 1: syncing(90) }, ''],
