@@ -51,6 +51,7 @@ import type { QuorumMetadata } from './host/quorum/quorum-metadata.ts';
 import type { Storage } from './host/storage.ts';
 import { type AdminPart, adminPart } from './parts/admin.ts';
 import { backgroundPart } from './parts/background.ts';
+import { budgetsPart } from './parts/budgets.ts';
 import { type ChangesPart, changesPart } from './parts/changes.ts';
 import { clientsPart } from './parts/client-list.ts';
 import { type BrokerContext, type BrokerOptions, openContext } from './parts/context.ts';
@@ -162,6 +163,7 @@ export class Broker {
     this.#mirror = this.#add(mirrorPart({ context, partitions, produce, groups, shareGroups, protection }));
     const telemetry = this.#add(telemetryPart(context));
     const { absences } = this.#add(adminPart(context, partitions, commands, this.#parts));
+    this.#add(budgetsPart(context));
     const clients = this.#add(clientsPart(context, telemetry.clientReports));
     // These two are last, because they take the gates and the routes of the parts before them.
     this.#add(producePart(context, partitions, produce, this.#parts));

@@ -1,5 +1,7 @@
 // The limits of the broker that users can notice and that are no settings, with their units and the memory that they imply. The docs list them.
 
+import type { BudgetTable } from './budget/budget-table.ts';
+
 const kib = 1024;
 const mib = 1024 * kib;
 
@@ -56,7 +58,7 @@ export const registryHttpLimits: RegistryHttpLimits = {
 
 /** Limits of the table of clients. */
 export interface ClientListLimits {
-  /** The clients that one broker lists. A full table takes 16 MiB, and up to 35 MiB with long names. */
+  /** The clients that one broker lists, and fewer below 512 MiB of memory. A full table takes 16 MiB, and up to 35 MiB with long names. */
   readonly clientsMax: number;
   /** The topics, instances, groups, errors and other details of all clients together. */
   readonly detailsMax: number;
@@ -125,15 +127,13 @@ export interface SequentialReadLimits {
 export interface StorageLimits {
   /** Open segment files; each needs a file descriptor. */
   readonly openFilesMax: number;
-  /** Cache of the newest record batches, for consumers at the end of the log. At most 1/32 of the memory limit. */
-  readonly tailBytesMax: number;
+  /** Chunks of the cache of the newest record batches, which serves consumers at the end of the log. */
   readonly tailAppendChunkBytes: number;
-  /** Replaces `tailBytesMax` while all readers keep up. */
+  /** Size of that cache while all readers keep up. */
   readonly tailSmallBytesMax: number;
   /** Smaller batches are copied next to each other. Larger ones stay in the memory that they were received in. */
   readonly tailCopyBytesMax: number;
-  /** Free memory that the pool keeps for reuse, at most 1/32 of the memory limit. With a bucket, it also keeps that of one object. */
-  readonly poolFreeBytesMax: number;
+  /** Smallest buffer of the pool. */
   readonly poolChunkBytesMin: number;
   /** The tail cache and the pools give up memory that is older than this, or was not used for so long. */
   readonly unusedMemoryMs: number;
@@ -175,19 +175,15 @@ export interface StorageLimits {
   readonly checkpointBytes: number;
   /** Used share of the write-ahead log that also triggers a checkpoint: small groups occupy whole blocks there. */
   readonly walShareMax: number;
-  /** Memory for the indexes of all segments: cached pages of their files, and unwritten entries. */
-  readonly indexBytesMax: number;
   /** Partitions in all fetch sessions together, about 300 bytes each. */
   readonly fetchSessionPartitionsMax: number;
 }
 
 export const storageLimits: StorageLimits = {
   openFilesMax: 4096,
-  tailBytesMax: 32 * mib,
   tailAppendChunkBytes: 256 * kib,
   tailSmallBytesMax: 4 * mib,
   tailCopyBytesMax: 16 * kib,
-  poolFreeBytesMax: 32 * mib,
   poolChunkBytesMin: 4 * kib,
   unusedMemoryMs: 10_000,
   coldReadsMax: 6,
@@ -212,7 +208,6 @@ export const storageLimits: StorageLimits = {
   walGroupBytes: 1 * mib,
   checkpointBytes: 24 * mib,
   walShareMax: 0.4,
-  indexBytesMax: 32 * mib,
   fetchSessionPartitionsMax: 500_000,
 };
 
@@ -224,12 +219,6 @@ export const batchBytesMax: number = 100 * mib;
 
 /** Limits of the conversion between record batches and the message formats of old clients. */
 export interface ConversionLimits {
-  /**
-   * Memory for the input and the results of all conversions in flight, for producers and consumers together. It is at most an eighth of
-   * the memory limit. Further conversions wait in order, and a larger one runs alone. One batch at a time is decompressed, which needs up
-   * to four times `max.decompressed.message.bytes` more. So the total is 128 MiB by default.
-   */
-  readonly conversionBytesMax: number;
   /** Fetched partitions and compressed message sets of one connection that are in conversion. Its others wait, so other clients get their turn. */
   readonly connectionJobsMax: number;
   /** Uncompressed messages of one Produce request that are converted in the event loop. A trip to the thread would cost more. */
@@ -241,7 +230,6 @@ export interface ConversionLimits {
 }
 
 export const conversionLimits: ConversionLimits = {
-  conversionBytesMax: 64 * mib,
   connectionJobsMax: 16,
   inPlaceBytesMax: 16 * kib,
   inPlaceTurnBytesMax: 128 * kib,
@@ -299,10 +287,6 @@ export const validationLimits: ValidationLimits = {
 export interface BucketLimits {
   /** Records in one object, and at most a sixteenth of the memory limit of the process. One batch may exceed it. */
   readonly objectBytesMax: number;
-  /** Memory for the uploads in flight, and at most an eighth of the memory limit. */
-  readonly uploadBytesMax: number;
-  /** Memory for the downloads of all readers, and at most an eighth of the memory limit. */
-  readonly readBytesMax: number;
   /** Memory for records of the bucket in responses that are not sent yet, and at most a sixteenth of the memory limit. */
   readonly responseBytesMax: number;
   /** While that memory is used up, a response has only this much of the bucket, or one batch. So each reader goes on, but slowly. */
@@ -317,8 +301,6 @@ export interface BucketLimits {
 
 export const bucketLimits: BucketLimits = {
   objectBytesMax: 64 * mib,
-  uploadBytesMax: 192 * mib,
-  readBytesMax: 128 * mib,
   responseBytesMax: 128 * mib,
   smallResponseBytes: 256 * kib,
   diskPercentMax: 80,
@@ -326,15 +308,13 @@ export const bucketLimits: BucketLimits = {
   lateRequestMs: 3_600_000,
 };
 
-/** The limits of a process with this memory limit. They take less than half of it, with the free memory of the pool. */
-export function bucketLimitsWithin(memoryBytesMax: number = Infinity): BucketLimits {
-  const share = (divisor: number): number => Math.max(1, Math.floor(memoryBytesMax / divisor / mib)) * mib;
+/** The limits of a process with this memory limit. */
+export function bucketLimitsWithin({ limits }: BudgetTable): BucketLimits {
+  const share = Math.max(1, Math.floor(limits.memoryBytes / 16 / mib)) * mib;
   return {
     ...bucketLimits,
-    objectBytesMax: Math.min(bucketLimits.objectBytesMax, share(16)),
-    uploadBytesMax: Math.min(bucketLimits.uploadBytesMax, share(8)),
-    readBytesMax: Math.min(bucketLimits.readBytesMax, share(8)),
-    responseBytesMax: Math.min(bucketLimits.responseBytesMax, share(16)),
+    objectBytesMax: Math.min(bucketLimits.objectBytesMax, share),
+    responseBytesMax: Math.min(bucketLimits.responseBytesMax, share),
   };
 }
 

@@ -35,6 +35,4 @@ export interface BrokerPorts {
   readonly bucket?: ObjectStore;
   /** Only if the settings name the bucket of another cluster, which this one is a clone of. */
   readonly cloneOrigin?: ObjectStore;
-  /** The memory limit of the process, such as that of its container. Undefined without one. */
-  readonly memoryBytesMax?: number | undefined;
 }

@@ -11,6 +11,7 @@ import { quorumMetrics, replicationMetrics } from '../broker/observe/tables/clus
 import { processMetrics } from '../common/telemetry/process-metric-table.ts';
 import { foldMetrics } from '../broker/features/folds/metrics.ts';
 import { groupMetrics } from '../broker/observe/tables/group-metrics.ts';
+import { budgetMetrics } from '../broker/observe/tables/budget-metrics.ts';
 import { quotaMetrics } from '../broker/observe/tables/quota-metrics.ts';
 import { shareStateMetrics } from '../broker/features/share-groups/state-metrics.ts';
 import { shareLeaderMetrics } from '../broker/features/share-groups/leader-metrics.ts';
@@ -52,6 +53,7 @@ const sections: readonly (readonly [string, Readonly<Record<string, MetricDefini
   ['Bucket', remoteMetrics],
   ['Schema registry (if it is on)', registryMetrics],
   ['Mirrors (if the cluster has one)', mirrorMetrics],
+  ['Budgets', budgetMetrics],
   ['Quotas', quotaMetrics],
   ['Process', processMetrics],
   ['Operator: reconciliations', reconcileMetrics],

@@ -3,7 +3,7 @@
 //   memory = reserves + caches + pool
 //
 // All budgets of memory share the pool, because few brokers need all of them at once. Each has a floor that the others cannot take, and
-// a maximum. State takes its part of the pool first, because it cannot be dropped. Buffers get the rest.
+// a maximum. State takes its part of the pool first, because it cannot be dropped. Buffers come next, and work gets the rest.
 
 const mib = 1024 * 1024;
 
@@ -24,6 +24,7 @@ export interface Share {
 
 /** Fractions of `stateBytes`. */
 const stateShares: Record<StateKind, Share> = {
+  topics: { floor: 1 / 64, max: 3 / 4 },
   producers: { floor: 1 / 16, max: 3 / 4 },
   transactions: { floor: 1 / 32, max: 3 / 4 },
   groups: { floor: 1 / 16, max: 3 / 4 },
@@ -39,19 +40,32 @@ const bufferShares: Record<BufferKind, Share> = {
   connections: { floor: 1 / 16, max: 3 / 4 },
 };
 
-export type StateKind = 'producers' | 'transactions' | 'groups' | 'shares' | 'schemas' | 'fetchSessions';
+/** Each kind of work takes at most an eighth of the memory, and at most this many MiB. */
+const workMiBMax: Record<WorkKind, number> = {
+  compaction: 128,
+  conversions: 64,
+  uploads: 192,
+  downloads: 128,
+  pointCopies: 192,
+};
+/** Fraction of `poolBytes`. */
+const workFloor = 1 / 64;
+
+export type WorkKind = 'compaction' | 'conversions' | 'uploads' | 'downloads' | 'pointCopies';
+export type StateKind = 'topics' | 'producers' | 'transactions' | 'groups' | 'shares' | 'schemas' | 'fetchSessions';
 export type BufferKind = 'requests' | 'responses' | 'connections';
 /** `descriptors` counts the connections of clients. All others count bytes. */
-export type BudgetKind = StateKind | BufferKind | 'descriptors';
+export type BudgetKind = StateKind | BufferKind | WorkKind | 'descriptors';
 
 export const stateKinds = Object.keys(stateShares) as readonly StateKind[];
 export const bufferKinds = Object.keys(bufferShares) as readonly BufferKind[];
+export const workKinds = Object.keys(workMiBMax) as readonly WorkKind[];
 
 export interface BudgetTable {
   readonly limits: ProcessLimits;
   /** Bytes that clients cannot take. `peers` is for the requests and responses of other brokers. */
   readonly reserves: Readonly<Record<'runtime' | 'garbage' | 'peers' | 'quorum' | 'log', number>>;
-  readonly caches: Readonly<Record<'tail' | 'freeChunks' | 'indexes' | 'readAhead', number>>;
+  readonly caches: Readonly<Record<'tail' | 'freeChunks' | 'indexes' | 'readAhead' | 'clientList' | 'telemetry', number>>;
   readonly poolBytes: number;
   /** The part of the pool that state may take. It fits in the heap. */
   readonly stateBytes: number;
@@ -95,12 +109,19 @@ export function budgetTable(
     freeChunks: part(32, 32),
     indexes: part(32, 32),
     readAhead: part(16, 128),
+    clientList: part(32, 16),
+    telemetry: part(64, 48),
   };
   const poolBytes = limits.memoryBytes - sumOf(reserves) - sumOf(caches);
-  const stateBytes = Math.floor(Math.min(poolBytes * 0.65, limits.heapBytes * 0.55));
+  const stateBytes = Math.floor(Math.min(poolBytes * 0.7, limits.heapBytes * 0.55));
   const files = reservedFiles(limits.openFiles);
   const descriptors = limits.openFiles - sumOf(files);
+  const work = workKinds.map((kind) => {
+    const max = part(8, workMiBMax[kind]);
+    return [kind, { floor: Math.min(max, Math.floor(poolBytes * workFloor)), max }];
+  });
   const shares = {
+    ...(Object.fromEntries(work) as Record<WorkKind, Share>),
     ...scaled(stateShares, stateBytes),
     ...scaled(bufferShares, poolBytes),
     descriptors: { floor: descriptors, max: descriptors },

@@ -1,29 +1,47 @@
 // The budgets of one process, and the pool that they share.
 
 import { Budget } from './budget.ts';
-import { type BudgetKind, type BudgetTable, budgetTable, bufferKinds, stateKinds } from './budget-table.ts';
+import {
+  type BudgetKind,
+  type BudgetTable,
+  budgetTable,
+  bufferKinds,
+  stateKinds,
+  workKinds,
+} from './budget-table.ts';
 
 export interface Budgets extends Readonly<Record<BudgetKind, Budget>> {
   readonly table: BudgetTable;
 }
 
-export const budgetKinds: readonly BudgetKind[] = [...stateKinds, ...bufferKinds, 'descriptors'];
+/** These budgets hold clients back. The others only make work slower. */
+export const clientBudgetKinds: readonly BudgetKind[] = [...stateKinds, ...bufferKinds, 'descriptors'];
+export const budgetKinds: readonly BudgetKind[] = [...clientBudgetKinds, ...workKinds];
 
 export function createBudgets(table: BudgetTable = budgetTable()): Budgets {
-  const members = budgetKinds.map((kind) => ({ kind, ...table.shares[kind], budget: new Budget() }));
-  const membersOf = (kinds: readonly BudgetKind[]): typeof members =>
-    members.filter(({ kind }) => kinds.includes(kind));
-  const state = membersOf(stateKinds);
-  const memory = membersOf([...stateKinds, ...bufferKinds]);
-  for (const member of members) {
-    const isState = state.includes(member);
-    const others = (isState ? state : memory).filter((other) => other !== member);
-    member.budget = new Budget(() => {
-      let left = isState ? table.stateBytes : table.poolBytes;
-      for (const { floor, budget } of others) left -= Math.max(floor, budget.used);
-      return Math.max(member.floor, Math.min(member.max, left));
-    });
-  }
-  const budgets = Object.fromEntries(members.map(({ kind, budget }) => [kind, budget]));
-  return { ...(budgets as Record<BudgetKind, Budget>), table };
+  const { shares, stateBytes, poolBytes } = table;
+  const workFloors = workKinds.reduce((sum, kind) => sum + shares[kind].floor, 0);
+  const budgets = { descriptors: new Budget(() => shares.descriptors.max) } as Record<BudgetKind, Budget>;
+  const members: { readonly budget: Budget; readonly floor: number }[] = [];
+  // A budget gives way to those of its own rank, and of the ranks before it.
+  const addRank = (kinds: readonly BudgetKind[], bytes: number): void => {
+    const count = members.length + kinds.length;
+    for (const kind of kinds) {
+      const { floor, max } = shares[kind];
+      const budget: Budget = new Budget(() => {
+        let left = bytes;
+        for (let at = 0; at < count; at++) {
+          const other = members[at]!;
+          if (other.budget !== budget) left -= Math.max(other.floor, other.budget.used);
+        }
+        return Math.max(floor, Math.min(max, left));
+      });
+      budgets[kind] = budget;
+      members.push({ budget, floor });
+    }
+  };
+  addRank(stateKinds, stateBytes);
+  addRank(bufferKinds, poolBytes - workFloors);
+  addRank(workKinds, poolBytes);
+  return { ...budgets, table };
 }

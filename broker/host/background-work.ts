@@ -85,6 +85,7 @@ export class BackgroundWork {
     this.cleaner = new LogCleaner({
       store: storage.store,
       compression: ports.compression,
+      memory: ports.budgets.compaction,
       settings: () => cleanerSettings(options),
       budget: ports.timers.budget,
       pause: (ms) => this.#tasks.sleep(ms),
@@ -209,13 +210,11 @@ function cleanableEnd(
   return Math.min(replica.lastStableOffset, ...ends) as Offset;
 }
 
-/** The default size of the map of keys is at most an eighth of the memory limit. */
+/** The default size of the map of keys follows its budget. */
 function cleanerSettings({ config, isSet, ports }: UpkeepOptions): CleanerSettings {
-  const memoryBytesMax = isSet('log.cleaner.dedupe.buffer.size')
-    ? Infinity
-    : (ports.memoryBytesMax ?? Infinity);
+  const bytesMax = isSet('log.cleaner.dedupe.buffer.size') ? Infinity : ports.budgets.compaction.limit;
   return {
-    mapBytesMax: Math.min(config().logCleanerDedupeBufferSize, memoryBytesMax / 8),
+    mapBytesMax: Math.min(config().logCleanerDedupeBufferSize, bytesMax),
     loadFactor: config().logCleanerIoBufferLoadFactor,
     bytesPerSecond: config().logCleanerIoMaxBytesPerSecond,
   };

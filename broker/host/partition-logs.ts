@@ -25,14 +25,16 @@ import { replacedTopicsIn } from '../core/removal/replaced-topics.ts';
 import { isMirrored } from '../core/metadata/feature-records/topic-mirror.ts';
 import { hiddenName } from '../../common/protocol/hidden-name.ts';
 import { undeleteVersion } from '../core/metadata/features.ts';
+import { budgetTable } from '../budget/budget-table.ts';
+import { IndexPages } from '../log/segment/index-pages.ts';
 
 export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep' | 'onLostFile'> {
   /** An offline command has no timers, and never pauses. */
   readonly ports: Pick<
     BrokerPorts,
-    'disk' | 'crc32c' | 'clock' | 'random' | 'logger' | 'bucket' | 'memoryBytesMax'
+    'disk' | 'crc32c' | 'clock' | 'random' | 'logger' | 'bucket'
   > &
-    Partial<Pick<BrokerPorts, 'timers'>>;
+    Partial<Pick<BrokerPorts, 'timers' | 'budgets'>>;
   readonly directory: string;
   readonly image: MetadataImage;
   readonly configs: ConfigCache;
@@ -90,14 +92,13 @@ function knownPartitions(image: MetadataImage, configs: ConfigCache): OpenStoreO
 export async function openPartitionLogs(options: PartitionLogsOptions): Promise<PartitionLogs> {
   const { ports, directory, image, configs, removed, onWalFailure } = options;
   const { disk, crc32c, clock, random, logger } = ports;
-  // A failover fills the tail cache and the pool together, just when the broker needs memory for its new leaders.
-  const cacheBytesMax = Math.floor((ports.memoryBytesMax ?? Infinity) / 32);
+  const table = ports.budgets?.table ?? budgetTable();
   const pool = new ChunkPool({
     chunkBytesMin: limits.poolChunkBytesMin,
     // An upload returns the memory of a whole object at once, and the next one needs it again.
     freeBytesMax:
-      Math.min(limits.poolFreeBytesMax, cacheBytesMax) +
-      (ports.bucket === undefined ? 0 : bucketLimitsWithin(ports.memoryBytesMax).objectBytesMax),
+      table.caches.freeChunks +
+      (ports.bucket === undefined ? 0 : bucketLimitsWithin(table).objectBytesMax),
   });
   const walFolder = `${directory}/wal`;
   const foreign = !disk.exists(walFolder);
@@ -118,12 +119,12 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   });
   const tail = new TailCache({
     pool,
-    bytesMax: Math.min(limits.tailBytesMax, Math.max(limits.tailSmallBytesMax, cacheBytesMax)),
+    bytesMax: Math.max(limits.tailSmallBytesMax, table.caches.tail),
     smallBytesMax: limits.tailSmallBytesMax,
     copyBytesMax: limits.tailCopyBytesMax,
     appendChunkBytes: limits.tailAppendChunkBytes,
   });
-  const files = new FilePool(disk, limits.openFilesMax);
+  const files = new FilePool(disk, table.files.segments, new IndexPages({ bytesMax: table.caches.indexes }));
   files.onDamagedIndex = (segment) => logger.warn('a damaged index is rebuilt', { segment });
   try {
     const opened = await openLogStore({

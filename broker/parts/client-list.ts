@@ -12,10 +12,10 @@ export interface ClientsPart extends Part {
 }
 
 export function clientsPart(
-  { ports: { clock }, image, authorizer, loaded }: BrokerContext,
+  { ports: { clock, budgets }, image, authorizer, loaded }: BrokerContext,
   reports: () => readonly InstanceReport[],
 ): ClientsPart {
-  const table = new ClientTable(clock.monotonic());
+  const table = new ClientTable(clock.monotonic(), budgets.table.caches.clientList);
   return {
     tracking: {
       table,
@@ -23,7 +23,7 @@ export function clientsPart(
       mayActAsBroker: (connection) => authorizer?.mayActAsBroker(connection) ?? true,
       isBetweenBrokers: (listener) => listener === loaded.cluster?.interBrokerListener,
     },
-    routes: [describeClientsRoute({ table, image, clock, reports })],
+    routes: [describeClientsRoute({ table, image, clock, reports }, budgets)],
     onMetadata({ topics }) {
       if (topics.deleted.size > 0) table.forgetTopics(topics.deleted);
     },

@@ -16,7 +16,6 @@ import { onDemand } from '../host/on-demand.ts';
 import { RequestDeadlines } from '../host/replication/request-deadlines.ts';
 import { openStorage, type Storage, type StorageOptions } from '../host/storage.ts';
 import { isNewLogDir } from '../log/files/log-dir.ts';
-import { conversionLimits } from '../limits.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { Authorizer } from '../server/access/authorizer.ts';
 import type { Conversions } from '../server/conversions.ts';
@@ -110,14 +109,10 @@ export function contextOf(opened: OpenedBroker): BrokerContext {
 }
 
 /** Only a broker with old clients loads this code. */
-function lateConversions({
-  converter,
-  memoryBytesMax = Infinity,
-}: BrokerPorts): BrokerContext['conversions'] {
-  const bytesMax = Math.min(conversionLimits.conversionBytesMax, memoryBytesMax / 8);
+function lateConversions({ converter, budgets }: BrokerPorts): BrokerContext['conversions'] {
   const conversions = onDemand({
     importCode: () => import('../server/conversions.ts'),
-    create: (code) => new code.Conversions(converter, bytesMax),
+    create: (code) => new code.Conversions(converter, budgets.conversions),
     stop: () => undefined,
   });
   const load = (): Promise<Conversions> => conversions.load();

@@ -53,7 +53,7 @@ export function dataPart(
     pool: storage.pool,
     crc32c,
     coldReadsMax: limits.coldReadsMax,
-    inAdvance: { tasks, limits: sequentialReadLimitsWithin(ports.memoryBytesMax) },
+    inAdvance: { tasks, limits: sequentialReadLimitsWithin(ports.budgets.table) },
     ranges: trust && { ...trust, trustMs, unsentMax: unsentRangesMax },
   });
   const maxBytes = (): number => config().fetchMaxBytes;

@@ -16,6 +16,8 @@ import { adminDependencies } from './admin.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
+import { storedTopics } from '../core/metadata/topics.ts';
+import { TopicMemory } from '../host/metadata/topic-memory.ts';
 
 export interface ProducePath {
   readonly handler: ProduceHandler;
@@ -75,11 +77,19 @@ export function producePart(
   const { metadata, deadlines, ports } = context;
   const gates = parts.flatMap(({ gate }) => gate ?? []);
   const [unreservedNames] = parts.flatMap((part) => part.unreservedNames ?? []);
+  const topicMemory = new TopicMemory(ports.budgets.topics, context.brokerId);
   return {
+    start() {
+      for (const topic of storedTopics(metadata.image().topics)) topicMemory.update(topic);
+    },
+    onMetadata({ topics }) {
+      for (const id of topics.deleted.keys()) topicMemory.remove(id);
+      for (const { after } of topics.changed.values()) topicMemory.update(after);
+    },
     routes: [
       produceRoute(handler, new GateChain(gates, partitionVerifier)),
       whenBrokersAreActive(
-        stranded.redirecting(metadataRoute({ ...adminDependencies(context), clientImage, unreservedNames })),
+        stranded.redirecting(metadataRoute({ ...adminDependencies(context), clientImage, unreservedNames, topicMemory })),
         {
           metadata,
           deadlines,

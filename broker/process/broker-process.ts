@@ -101,8 +101,6 @@ export class BrokerProcess {
         ...ports,
         disk: new MeasuredDisk(ports.disk, ports.clock, this.#metrics),
         compression: new MeasuredCompression(ports.compression, this.#metrics),
-        // Without a limit, Node gives 0 or a huge number.
-        memoryBytesMax: process.constrainedMemory() || undefined,
         ...(this.#bucket && { bucket: this.#bucket }),
         ...(this.#cloneOrigin && { cloneOrigin: this.#cloneOrigin }),
       },

@@ -6,6 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ConverterError, type RecordConverter } from '../../common/port/record-converter.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { Conversions, type ConvertingRequest } from './conversions.ts';
+import { Budget } from '../budget/budget.ts';
 
 /** Conversions within 100 bytes. A job is named by the memory that it needs, and runs until the test ends it. */
 class Bench {
@@ -18,7 +19,7 @@ class Bench {
       this.running.set(bytesMax + 1, Promise.withResolvers());
       return this.running.get(bytesMax + 1)!.promise;
     };
-    this.#conversions = new Conversions({ up: run, down: run } as RecordConverter, 100);
+    this.#conversions = new Conversions({ up: run, down: run } as RecordConverter, new Budget(() => 100));
   }
 
   start(direction: 'up' | 'down', bytes: number): Promise<{ readonly errorCode: number }> {

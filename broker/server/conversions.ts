@@ -18,16 +18,12 @@ import {
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { isWrapperFirst } from '../../common/protocol/old-formats/message-cursor.ts';
 import { ConcurrencyLimit } from '../../common/flow/concurrency-limit.ts';
+import type { Budget } from '../budget/budget.ts';
+import { BudgetQueue } from '../budget/budget-queue.ts';
 import { conversionLimits } from '../limits.ts';
 import type { ConnectionInfo, RequestContext } from './request-context.ts';
 
 export type ConvertingRequest = Pick<RequestContext, 'conversionMs' | 'connection' | 'isClosed'>;
-
-interface WaitingJob {
-  readonly bytes: number;
-  readonly start: () => void;
-  next: WaitingJob | undefined;
-}
 
 /** The result if the converter has failed. Clients of all versions retry after this error. */
 const failed: Converted = {
@@ -38,15 +34,12 @@ const failed: Converted = {
 
 export class Conversions {
   readonly #converter: RecordConverter;
-  readonly #bytesMax: number;
+  readonly #memory: BudgetQueue;
   readonly #connectionLimits = new WeakMap<ConnectionInfo, ConcurrencyLimit>();
-  #reservedBytes = 0;
-  #first: WaitingJob | undefined;
-  #last: WaitingJob | undefined;
 
-  constructor(converter: RecordConverter, bytesMax: number) {
+  constructor(converter: RecordConverter, budget: Budget) {
     this.#converter = converter;
-    this.#bytesMax = bytesMax;
+    this.#memory = new BudgetQueue(budget);
   }
 
   async up(job: UpConversion, request: ConvertingRequest): Promise<ConvertedUp> {
@@ -79,8 +72,7 @@ export class Conversions {
     request: ConvertingRequest,
     convert: () => Promise<TimedConversion<Result>>,
   ): Promise<Result | undefined> {
-    if (this.#first === undefined && this.#hasRoomFor(bytes)) this.#reservedBytes += bytes;
-    else await new Promise<void>((start) => this.#enqueue({ bytes, start, next: undefined }));
+    if (!this.#memory.tryReserve(bytes)) await new Promise<void>((start) => this.#memory.reserve(bytes, start));
     try {
       const { result, workMs } = await convert();
       request.conversionMs = (request.conversionMs ?? 0) + workMs;
@@ -89,27 +81,7 @@ export class Conversions {
       if (error instanceof ConverterError) return undefined;
       throw error;
     } finally {
-      this.#release(bytes);
+      this.#memory.release(bytes);
     }
-  }
-
-  #hasRoomFor(bytes: number): boolean {
-    return this.#reservedBytes === 0 || this.#reservedBytes + bytes <= this.#bytesMax;
-  }
-
-  #enqueue(job: WaitingJob): void {
-    if (this.#first === undefined) this.#first = job;
-    else this.#last!.next = job;
-    this.#last = job;
-  }
-
-  #release(bytes: number): void {
-    this.#reservedBytes -= bytes;
-    for (let job = this.#first; job !== undefined && this.#hasRoomFor(job.bytes); job = this.#first) {
-      this.#first = job.next;
-      this.#reservedBytes += job.bytes;
-      job.start();
-    }
-    if (this.#first === undefined) this.#last = undefined;
   }
 }

@@ -7,7 +7,9 @@ import {
   describeClientsApi,
   type DescribeClientsRequest,
   describeClientsRequest,
+  type DescribeClientsResponseBudget,
 } from '../../common/protocol/generated/describe-clients.ts';
+import type { BudgetUse } from '../../common/admin-api/budget-use.ts';
 import type { Cluster } from '../cluster.ts';
 import { ApiError, BadResponseError, KafkaClientError, UnsupportedApiError } from '../errors.ts';
 import type {
@@ -43,6 +45,7 @@ interface BrokerClients {
   readonly sinceMs: number;
   readonly leftOut: number;
   readonly clients: readonly ClientOnBroker[];
+  readonly budgets: readonly DescribeClientsResponseBudget[];
 }
 
 /** A broker answers from memory. One that hangs must not delay the answers of the others for long. */
@@ -70,7 +73,7 @@ async function pagesOf(
       throw new ApiError(page.errorCode, isAboutTopic ? (request.topic ?? '') : 'the cluster');
     }
     for (const client of page.clients) clients.push({ ...client, brokerId });
-    if (page.nextCursor < 0) return { brokerId, sinceMs: page.sinceMs, leftOut: page.leftOut, clients };
+    if (page.nextCursor < 0) return { ...page, brokerId, clients };
     cursor = page.nextCursor;
   }
   throw new BadResponseError(connection.address, `its list of clients has more than ${pagesMax} pages`);
@@ -117,6 +120,36 @@ async function askAll(
       .map(mergeClient)
       .sort((left, right) => byText(left.clientId, right.clientId) || byText(left.user, right.user)),
   };
+}
+
+export interface BudgetListing {
+  /** The fullest is first. */
+  readonly budgets: readonly BudgetUse[];
+  readonly unanswered: readonly UnansweredBroker[];
+}
+
+/** Rejects with ApiError if the caller lacks the right Describe on the cluster. */
+export async function describeBudgets(
+  cluster: Cluster,
+  silent: ReadonlySet<number> = new Set(),
+): Promise<BudgetListing> {
+  const { brokers } = await describeCluster(cluster);
+  // Release 0.3.0 ignores `onlyBudgets`. No client has this user, so it lists none.
+  const request = describeClientsRequest({ onlyBudgets: true, user: '' });
+  const results = await Promise.all(brokers.map((broker) => askBroker(cluster, broker, request, silent)));
+  const budgets: BudgetUse[] = [];
+  const unanswered: UnansweredBroker[] = [];
+  for (const result of results) {
+    const { brokerId } = result;
+    if ('cause' in result) unanswered.push(result);
+    else if (result.budgets.length === 0)
+      unanswered.push({ brokerId, cause: 'unsupported', message: 'its release has no budgets' });
+    else
+      for (const budget of result.budgets)
+        budgets.push({ brokerId, ...budget, unit: budget.name === 'descriptors' ? 'descriptors' : 'bytes' });
+  }
+  budgets.sort((left, right) => right.used / right.limit - left.used / left.limit);
+  return { budgets, unanswered };
 }
 
 const principalOf = (user: string): string => (user.startsWith('User:') ? user : `User:${user}`);

@@ -1,6 +1,7 @@
 /** The programs that use the cluster. The types are those of `caudal client`, so both have the same JSON. */
 import { Type } from 'typebox';
 
+import type { BudgetUse } from '../../common/admin-api/budget-use.ts';
 import type {
   ClientCoverage,
   ClientDescription,
@@ -97,11 +98,28 @@ export type ClientSummary = Pick<
 
 export interface ClientSummaries extends ClientCoverage {
   readonly clients: readonly ClientSummary[];
+  readonly budgets: readonly BudgetUse[];
 }
+
+const budgetUse = Type.Object({
+  brokerId: Type.Integer(),
+  name: Type.String(),
+  unit: Type.Enum(['bytes', 'descriptors']),
+  used: Type.Integer(),
+  limit: Type.Integer(),
+  slowed: count('How often the budget has slowed a client, since the start of the broker.'),
+  refused: count('How often it has refused a client.'),
+  closed: count('How often it has closed a connection.'),
+  largest: Type.Array(
+    Type.Object({ clientId: Type.String(), user: Type.String(), address: Type.String(), amount: Type.Integer() }),
+    { description: 'The clients that hold most. In a name, a * stands for any text.' },
+  ),
+});
 
 export const clientSummariesSchema: Schema<ClientSummaries> = schema(
   Type.Object({
     ...coverage,
+    budgets: Type.Array(budgetUse, { description: 'The fullest is first. Filters do not apply to them.' }),
     clients: Type.Array(
       Type.Object({
         ...identity,

@@ -20,6 +20,7 @@ import {
   storageMetrics,
   topicMetrics,
 } from '../../broker/observe/tables/broker-metrics.ts';
+import { budgetMetrics } from '../../broker/observe/tables/budget-metrics.ts';
 
 export const allMetrics: readonly MetricDefinition[] = [
   topicMetrics,
@@ -38,5 +39,6 @@ export const allMetrics: readonly MetricDefinition[] = [
   telemetryMetrics,
   remoteMetrics,
   quotaMetrics,
+  budgetMetrics,
   processMetrics,
 ].flatMap((table) => Object.values(table));

@@ -44,7 +44,7 @@ const offeredCodecs = [
 export type TelemetrySender = Omit<InstanceCaller, 'instanceId'>;
 
 export interface ClientTelemetryOptions {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'random' | 'compression' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'random' | 'compression' | 'logger' | 'budgets'>;
   readonly config: () => BrokerConfig;
   /** Returns the same object until a subscription changes. */
   readonly stored: () => StoredSubscriptions;
@@ -56,12 +56,13 @@ export class ClientTelemetry {
   readonly pushes: Map<ErrorName, number> = new Map();
   droppedPoints = 0;
   readonly #options: ClientTelemetryOptions;
-  readonly #instances = new InstanceTable();
+  readonly #instances: InstanceTable;
   #subscriptions: SubscriptionSet | undefined;
   #largePushes = 0;
 
   constructor(options: ClientTelemetryOptions) {
     this.#options = options;
+    this.#instances = new InstanceTable(options.ports.budgets.table.caches.telemetry);
   }
 
   get instanceCount(): number {

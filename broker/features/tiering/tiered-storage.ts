@@ -25,7 +25,6 @@ import { hasBucketTag } from '../../core/partition/fetch-tags.ts';
 import { partitionPrefix } from '../bucket/rules/object-key.ts';
 import { JobSlots } from './rules/job-slots.ts';
 import { isTiered } from './rules/tiering-rules.ts';
-import { bucketLimitsWithin } from '../../limits.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import type { TimestampedOffset } from '../../log/read/offset-lookup.ts';
 import type { RetentionFacts } from '../../log/retention.ts';
@@ -117,7 +116,7 @@ export class TieredStorage implements Tiering {
     };
     this.#options = options;
     this.copyRate = rate;
-    this.buffers = new ReadBuffers(pool, ports.clock, bucketLimitsWithin(ports.memoryBytesMax));
+    this.buffers = new ReadBuffers(pool, ports.clock, ports.budgets);
     this.#local = new LocalRetention(options.replicas);
     this.recoveries = new UncleanRecoveries({
       ...shared,

@@ -31,6 +31,7 @@ import { OffsetMap, slotsFor } from './offset-map.ts';
 import { CleaningAborted, Pacer, type PacerOptions } from './pacer.ts';
 import { SegmentCopy, type CopyRules } from './segment-copy.ts';
 import { CleanedTransactions } from './transactions.ts';
+import type { Budget } from '../../budget/budget.ts';
 
 export interface CleanerSettings {
   /** log.cleaner.dedupe.buffer.size, or a share of the memory limit. */
@@ -44,6 +45,8 @@ export interface CleanerSettings {
 export interface LogCleanerOptions extends Pick<PacerOptions, 'budget' | 'pause'> {
   readonly store: LogStore;
   readonly compression: Compression;
+  /** A cleaning charges its map of keys here. */
+  readonly memory?: Budget;
   readonly settings: () => CleanerSettings;
   /** Runs a checkpoint of everything written so far. */
   readonly checkpoint: () => Promise<void>;
@@ -252,6 +255,7 @@ export class LogCleaner {
     const pass = this.#newPass(stored);
     const { counts } = pass;
     const map = this.#newMap(range);
+    this.#options.memory?.charge(map.bytesMax);
     try {
       const segments = log.segments.filter(
         (one) => one.baseOffset < range.end && one.nextOffset > range.start,
@@ -271,6 +275,7 @@ export class LogCleaner {
       stored.checkpointDue = true;
     } finally {
       map.release();
+      this.#options.memory?.release(map.bytesMax);
       this.#count(counts);
     }
     const { statistics } = this;

@@ -52,6 +52,11 @@ export class OffsetMap {
     this.#offsets = new Float64Array(this.#hashes.buffer);
   }
 
+  /** The memory during the last growth. */
+  get bytesMax(): number {
+    return this.#slotsMax * slotBytes * (1 + 1 / growth);
+  }
+
   /** Share of the slots that are taken. */
   get utilization(): number {
     return this.size / this.#slotsMax;

@@ -5,7 +5,7 @@
 // An index file is open only during a call. So it takes no place from a log file in the file pool.
 
 import { ConcurrencyLimit } from '../../../common/flow/concurrency-limit.ts';
-import { storageLimits } from '../../limits.ts';
+import { budgetTable } from '../../budget/budget-table.ts';
 
 export interface IndexLimits {
   readonly bytesMax: number;
@@ -21,8 +21,7 @@ export interface IndexLimits {
   readonly shortScanBytes: number;
 }
 
-const indexLimits: IndexLimits = {
-  bytesMax: storageLimits.indexBytesMax,
+const indexLimits: Omit<IndexLimits, 'bytesMax'> = {
   pageEntries: 256,
   unwrittenEntriesMax: 128,
   syncBytes: 4 << 20,
@@ -50,7 +49,7 @@ export class IndexPages {
   #usedBytes = 0;
 
   constructor(changed: Partial<IndexLimits> = {}) {
-    this.limits = { ...indexLimits, ...changed };
+    this.limits = { bytesMax: budgetTable().caches.indexes, ...indexLimits, ...changed };
   }
 
   get usedBytes(): number {

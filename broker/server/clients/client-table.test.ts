@@ -37,6 +37,12 @@ test('100,000 brief clients replace only each other, and are counted as left out
   assert.equal(table.leftOut(200_000 + limits.keptMs), 0);
 });
 
+test('a table with half the memory has half the clients', () => {
+  const table = new ClientTable(0, 8 << 20);
+  for (let index = 0; index < 3_000; index++) visit(table, `random-${index}`, index);
+  assert.equal(table.size, 2_500);
+});
+
 test('a table full of connected clients admits nobody, until a steady client has been away for an hour', () => {
   const table = new ClientTable(0);
   visit(table, 'nightly', 0, 60_000);

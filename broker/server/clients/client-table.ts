@@ -20,6 +20,7 @@ export const clientKeyOf = (clientId: string, user: string): string => `${user.l
 
 /** Each new client removes up to this many expired ones. */
 const expiriesPerClient = 2;
+const fullTableBytes = 16 << 20;
 
 export class ClientTable implements DetailBudget {
   readonly startMs: number;
@@ -28,6 +29,8 @@ export class ClientTable implements DetailBudget {
   /** The clients without connections, in the order in which they left. */
   readonly #brief = new Set<KnownClient>();
   readonly #steady = new Set<KnownClient>();
+  /** The share of its limits for which the table has memory. */
+  readonly #scale: number;
   #details = 0;
   #nextPosition = 0;
   #leftOut = 0;
@@ -35,7 +38,8 @@ export class ClientTable implements DetailBudget {
   /** The time of the latest new connection. */
   #now: number;
 
-  constructor(now: number) {
+  constructor(now: number, bytesMax: number = fullTableBytes) {
+ this.#scale = Math.min(1, bytesMax / fullTableBytes);
     this.startMs = now;
     this.#now = now;
   }
@@ -89,7 +93,7 @@ export class ClientTable implements DetailBudget {
   take(client: KnownClient): boolean {
     // A request may end after its client has left. That client may be dropped already, or be the next to be dropped.
     if (client.connections === 0) return false;
-    while (this.#details >= limits.detailsMax) if (!this.#dropOne()) return false;
+    while (this.#details >= limits.detailsMax * this.#scale) if (!this.#dropOne()) return false;
     this.#details++;
     client.details++;
     return true;
@@ -115,7 +119,7 @@ export class ClientTable implements DetailBudget {
   #admit(clientId: string, user: string): KnownClient | undefined {
     this.#expire(this.#brief);
     this.#expire(this.#steady);
-    if (this.#clients.size >= limits.clientsMax && !this.#dropOne()) {
+    if (this.#clients.size >= limits.clientsMax * this.#scale && !this.#dropOne()) {
       this.onLeftOut(this.#now);
       return undefined;
     }

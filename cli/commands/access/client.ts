@@ -13,7 +13,15 @@ export function clientCommand(): Command {
   return new Command('client')
     .description('show which programs use the cluster')
     .addCommand(listVerb())
-    .addCommand(describeVerb());
+    .addCommand(describeVerb())
+    .addCommand(budgetsVerb());
+}
+
+function budgetsVerb(): Command {
+  return verb('budgets', 'show the clients that hold most memory and connections').action(async (options: Common) => {
+    const { budgetsCommand } = await import('../../client/budgets.ts');
+    await withCluster(options, (cluster) => budgetsCommand(cluster, options.output));
+  });
 }
 
 function listVerb(): Command {

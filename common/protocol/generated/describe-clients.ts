@@ -16,11 +16,13 @@ export interface DescribeClientsRequest {
   topic: string | null;
   /** 0, or nextCursor of the previous page. */
   cursor: number;
+  /** Asks for the budgets of the broker in place of its clients. */
+  onlyBudgets: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function describeClientsRequest(fields: Partial<DescribeClientsRequest> = {}): DescribeClientsRequest {
-  return { clientId: null, user: null, topic: null, cursor: 0, ...fields };
+  return { clientId: null, user: null, topic: null, cursor: 0, onlyBudgets: false, ...fields };
 }
 
 export function readDescribeClientsRequest(reader: Reader, _version: number): DescribeClientsRequest {
@@ -28,16 +30,23 @@ export function readDescribeClientsRequest(reader: Reader, _version: number): De
   const user: string | null = reader.compactStringOrNull();
   const topic: string | null = reader.compactStringOrNull();
   const cursor: number = reader.int64();
+  let onlyBudgets: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        onlyBudgets = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeClientsRequest = { clientId, user, topic, cursor };
+  const value: DescribeClientsRequest = { clientId, user, topic, cursor, onlyBudgets };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -48,8 +57,16 @@ export function writeDescribeClientsRequest(writer: Writer, value: DescribeClien
   writer.compactStringOrNull(value.topic);
   writer.int64(value.cursor);
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.onlyBudgets !== false;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = 0;
+    if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
+      const tagged = writer.beginTag();
+      tagged.bool(value.onlyBudgets);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
@@ -561,6 +578,109 @@ export function writeDescribeClientsResponseClient(writer: Writer, value: Descri
   }
 }
 
+export interface DescribeClientsResponseHolder {
+  /** A * stands for any text. */
+  clientId: string;
+  user: string;
+  address: string;
+  amount: number;
+  unknownTags?: UnknownTag[];
+}
+
+export function describeClientsResponseHolder(fields: Partial<DescribeClientsResponseHolder> = {}): DescribeClientsResponseHolder {
+  return { clientId: '', user: '', address: '', amount: 0, ...fields };
+}
+
+export function readDescribeClientsResponseHolder(reader: Reader, _version: number): DescribeClientsResponseHolder {
+  const clientId: string = reader.compactString();
+  const user: string = reader.compactString();
+  const address: string = reader.compactString();
+  const amount: number = reader.int64();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeClientsResponseHolder = { clientId, user, address, amount };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeClientsResponseHolder(writer: Writer, value: DescribeClientsResponseHolder, _version: number): void {
+  writer.compactString(value.clientId);
+  writer.compactString(value.user);
+  writer.compactString(value.address);
+  writer.int64(value.amount);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeClientsResponseBudget {
+  name: string;
+  used: number;
+  limit: number;
+  /** These three count from the start of the broker. */
+  slowed: number;
+  refused: number;
+  closed: number;
+  largest: DescribeClientsResponseHolder[];
+  unknownTags?: UnknownTag[];
+}
+
+export function describeClientsResponseBudget(fields: Partial<DescribeClientsResponseBudget> = {}): DescribeClientsResponseBudget {
+  return { name: '', used: 0, limit: 0, slowed: 0, refused: 0, closed: 0, largest: [], ...fields };
+}
+
+export function readDescribeClientsResponseBudget(reader: Reader, version: number): DescribeClientsResponseBudget {
+  const name: string = reader.compactString();
+  const used: number = reader.int64();
+  const limit: number = reader.int64();
+  const slowed: number = reader.int64();
+  const refused: number = reader.int64();
+  const closed: number = reader.int64();
+  let largest: DescribeClientsResponseHolder[] = [];
+  {
+    const count = reader.compactArrayLength();
+    largest = reader.list(count, readDescribeClientsResponseHolder, version);
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeClientsResponseBudget = { name, used, limit, slowed, refused, closed, largest };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeClientsResponseBudget(writer: Writer, value: DescribeClientsResponseBudget, version: number): void {
+  writer.compactString(value.name);
+  writer.int64(value.used);
+  writer.int64(value.limit);
+  writer.int64(value.slowed);
+  writer.int64(value.refused);
+  writer.int64(value.closed);
+  {
+    const items = value.largest;
+    writer.compactArrayLength(items.length);
+    writer.list(items, writeDescribeClientsResponseHolder, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
 export interface DescribeClientsResponse {
   errorCode: number;
   /** -1: this is the last page. */
@@ -570,11 +690,13 @@ export interface DescribeClientsResponse {
   /** How often a client or some of its topics were left out lately, because the table was full. */
   leftOut: number;
   clients: DescribeClientsResponseClient[];
+  /** Only with onlyBudgets; release 0.3.0 has none. */
+  budgets: DescribeClientsResponseBudget[];
   unknownTags?: UnknownTag[];
 }
 
 export function describeClientsResponse(fields: Partial<DescribeClientsResponse> = {}): DescribeClientsResponse {
-  return { errorCode: 0, nextCursor: -1, sinceMs: 0, leftOut: 0, clients: [], ...fields };
+  return { errorCode: 0, nextCursor: -1, sinceMs: 0, leftOut: 0, clients: [], budgets: [], ...fields };
 }
 
 export function readDescribeClientsResponse(reader: Reader, version: number): DescribeClientsResponse {
@@ -587,16 +709,26 @@ export function readDescribeClientsResponse(reader: Reader, version: number): De
     const count = reader.compactArrayLength();
     clients = reader.list(count, readDescribeClientsResponseClient, version);
   }
+  let budgets: DescribeClientsResponseBudget[] = [];
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        const count = reader.compactArrayLength();
+        const items: DescribeClientsResponseBudget[] = [];
+        for (let index = 0; index < count; index++) items.push(readDescribeClientsResponseBudget(reader, version));
+        budgets = items;
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeClientsResponse = { errorCode, nextCursor, sinceMs, leftOut, clients };
+  const value: DescribeClientsResponse = { errorCode, nextCursor, sinceMs, leftOut, clients, budgets };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -612,8 +744,20 @@ export function writeDescribeClientsResponse(writer: Writer, value: DescribeClie
     writer.list(items, writeDescribeClientsResponseClient, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = (value.budgets.length > 0);
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = 0;
+    if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
+      const tagged = writer.beginTag();
+      {
+        const items = value.budgets;
+        tagged.compactArrayLength(items.length);
+        tagged.list(items, writeDescribeClientsResponseBudget, version);
+      }
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

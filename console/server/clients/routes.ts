@@ -1,5 +1,5 @@
 /** The routes that say which programs use the cluster. The brokers check the right Describe on the cluster. */
-import { describeClients, describeTopicClients } from '../../../client/admin/clients.ts';
+import { describeBudgets, describeClients, describeTopicClients } from '../../../client/admin/clients.ts';
 import type { ClientDescription } from '../../../common/admin-api/client-description.ts';
 import * as api from '../../api/clients.ts';
 import { topicParamsSchema } from '../../api/topics.ts';
@@ -29,8 +29,9 @@ export function clientRoutes(routes: Routes): void {
     response: api.clientSummariesSchema,
     async handle({ cluster, identity, query: { user, topic, outdated } }) {
       const filter = { user, topic, isOutdated: outdated };
-      const listing = await describeClients(cluster, filter, await silentBrokersOf(identity));
-      return { ...listing, clients: listing.clients.map(summaryOf) };
+      const silent = await silentBrokersOf(identity);
+const [listing, { budgets }] = await Promise.all([describeClients(cluster, filter, silent), describeBudgets(cluster, silent)]);
+      return { ...listing, budgets, clients: listing.clients.map(summaryOf) };
     },
   });
   routes.json('GET /clients/:client', {

@@ -202,6 +202,28 @@ groups:
         annotations:
           summary: The event loop of {{ or $labels.pod $labels.instance }} is overloaded
           description: caudal_request_seconds shows which requests take the time. Also check the CPU limit of the pod.
+      # The budgets of the broker's own work are often full. The work then only takes longer.
+      - alert: CaudalBudgetNearlyFull
+        expr: caudal_budget_used{budget!~"compaction|conversions|uploads|downloads|pointCopies"} / caudal_budget_limit > 0.6
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The budget {{ $labels.budget }} of {{ or $labels.pod $labels.instance }} is more than 60% full
+          description: caudal client budgets names the largest clients. Stop a client that leaks, or raise the limits of the broker.
+      - alert: CaudalClientsRefused
+        expr: sum without (action) (increase(caudal_budget_actions_total{action!="slowed"}[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The budget {{ $labels.budget }} of {{ or $labels.pod $labels.instance }} refuses clients
+          description: The log of the broker and caudal client budgets name the clients. See the runbook.
+      # The minimum leaves out garbage.
+      - alert: CaudalHeapNearlyFull
+        expr: min_over_time(caudal_heap_used_bytes[5m]) / caudal_heap_limit_bytes > 0.75
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The heap of {{ or $labels.pod $labels.instance }} is more than 75% full
+          description: The process ends when its heap is full. Raise its memory limit. caudal client budgets shows what a broker holds.
       - alert: CaudalCompactionGivenUp
         expr: sum by (namespace, pod, instance, topic, partition) (caudal_log_uncleanable) > 0
         for: 15m

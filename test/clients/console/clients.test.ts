@@ -169,3 +169,13 @@ test('the page of a client has its errors and what it measures, and its id stays
     assert.equal(await page.getByText('No broker has seen this client').count(), 1, address);
   }
 });
+
+test('the view of the budgets names the client that holds most', async (context) => {
+  for (const id of [1, 2])
+    await kcat(['-b', broker.bootstrap, '-P', '-t', `reply-${id}`, '-X', `client.id=job-${id}`], { input: 'a\n' });
+  const page = await open(context, 'clients');
+  await page.getByRole('button', { name: 'Budgets' }).click();
+  const rows = await rowsOf(page, 'Budgets');
+  assert.match(rows.join('\n'), /^topics 1 0 % of .* job-\* ANONYMOUS at 127\.0\.0\.1 19/m);
+  await assertAccessible(page, 'clients-budgets');
+});

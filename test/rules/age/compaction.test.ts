@@ -11,6 +11,7 @@ import { startBroker } from '../../sim/world/sim-broker.ts';
 import { SimClient } from '../../sim/world/sim-client.ts';
 import { SimWorld } from '../../sim/world/sim-world.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
+import { ampleLimits, budgetTable } from '../../../broker/budget/budget-table.ts';
 
 const keyed = (key: number): KafkaRecord =>
   record('value', { key: Buffer.from(String(1e6 + key)), timestamp: 1000 });
@@ -57,12 +58,12 @@ test('small segments that lose no record are still merged', async () => {
   assert.equal((await fixture.records()).length, 1_000);
 });
 
-/** Returns the keys of the first pass of a broker with a memory limit of 128 KiB. */
+/** Returns the keys of the first pass of a broker with 16 KiB for compaction. */
 async function keysInMap(keys: number, more: readonly string[] = []): Promise<number> {
   const world = new SimWorld(1);
   const machine = world.machine('10.0.0.1');
   const pass = Promise.withResolvers<number>();
-  machine.memoryBytesMax = 128 << 10;
+  machine.budgetTable = budgetTable(ampleLimits, { compaction: 16 << 10 });
   machine.logger = {
     ...silentLogger,
     info: (message, fields) => {

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import type { RegisterBrokerCommand } from '../../../broker/core/controller/brokers/broker-registration.ts';
 import { supportedFeatures } from '../../../broker/core/metadata/features.ts';
-import { bucketLimits } from '../../../broker/limits.ts';
 import { brokerId } from '../../../common/base/brand.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { listOffsetsApi, listOffsetsRequest } from '../../../common/protocol/generated/list-offsets.ts';
@@ -12,6 +11,7 @@ import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { scenario, tiered } from './tiered-fixture.ts';
 import { registration } from '../metadata/images.ts';
+import { ampleLimits, budgetTable } from '../../../broker/budget/budget-table.ts';
 
 scenario(
   'a fetch without a wait gets its records from the bucket, and a lookup ends at its timeout',
@@ -57,14 +57,11 @@ scenario(
   },
 );
 
-const { readBytesMax } = bucketLimits;
-
 scenario(
   'readers of twelve partitions share a memory for three of them, and all get their records',
   async (fixture) => {
     const { cluster } = fixture;
     const { buffers } = cluster.broker(1).tiered!;
-    Object.assign(bucketLimits, { readBytesMax });
     const partitions = [...Array(12).keys()];
     const replicas = partitions.map(() => [1]);
     const topic = await FoldingTopic.create(fixture, replicas, { ...tiered, 'min.insync.replicas': 1 });
@@ -84,7 +81,7 @@ scenario(
     await Promise.all([...readers, watch]);
     assert.ok(most > 500_000 && most <= 800_000, `${most} bytes`);
   },
-  () => void Object.assign(bucketLimits, { readBytesMax: 800_000 }),
+  ({ cluster }) => void (cluster.machine(1).budgetTable = budgetTable(ampleLimits, { downloads: 800_000 })),
 );
 
 scenario('nothing is uploaded or dropped while an older node is registered', async (fixture) => {

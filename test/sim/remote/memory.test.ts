@@ -5,6 +5,7 @@ import { nextOffsetOf } from '../../../broker/log/read/log-reader.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
+import { ampleLimits, budgetTable } from '../../../broker/budget/budget-table.ts';
 
 const mib = 1 << 20;
 /** A sixteenth of the usual 512 MiB, so that the test needs few records. */
@@ -62,7 +63,10 @@ const untilUploaded = (
 
 const oneReplica = { ...tiered, 'remote.storage.enable': 'false', 'min.insync.replicas': 1 };
 const limitMemory = ({ cluster }: TieredFixture): void => {
-  cluster.machine(1).memoryBytesMax = memoryBytesMax;
+  const { limits, shares } = budgetTable({ ...ampleLimits, memoryBytes: memoryBytesMax });
+  // The other budgets stay large, so that they hide no fault of these two.
+  const maxima = { uploads: shares.uploads.max, downloads: shares.downloads.max };
+  cluster.machine(1).budgetTable = { ...budgetTable(ampleLimits, maxima), limits };
 };
 
 scenario(

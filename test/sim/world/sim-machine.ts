@@ -65,8 +65,6 @@ export class SimMachine {
   hasBucket = true;
   /** Replaces the bucket of the world, for the brokers of a second cluster. */
   ownBucket: SimBucket | undefined;
-  /** The memory limit that its brokers are told of. Nothing enforces it. */
-  memoryBytesMax: number | undefined;
   /** For the brokers that start from now on. */
   budgetTable: BudgetTable = budgetTable();
   /** For the processes that start from now on. */
@@ -92,7 +90,7 @@ export class SimMachine {
   /** Ports of the current process, with empty budgets. Those of a running broker are in `broker.budgets`. */
   get ports(): BrokerPorts & Life['ports'] {
     const budgets = createBudgets(this.budgetTable);
-    const ports = { ...this.#life.ports, budgets, memoryBytesMax: this.memoryBytesMax };
+    const ports = { ...this.#life.ports, budgets };
     const bucket = this.hasBucket ? (this.ownBucket ?? this.#world.bucket)?.open(ports.timers) : undefined;
     return bucket === undefined ? ports : { ...ports, bucket };
   }

@@ -11,7 +11,7 @@ import type {
   SavedPartitionFile,
 } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { transactionTopicName } from '../../../host/coordinator/internal-topics.ts';
-import type { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
+import type { BudgetQueue } from '../../../budget/budget-queue.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { nextOffsetOf, readCold } from '../../../log/read/log-reader.ts';
@@ -35,7 +35,7 @@ export interface SaverContext {
   readonly store: PointStore;
   readonly pool: ChunkPool;
   /** Limits the number of point files that are in memory at once. */
-  readonly copying: ConcurrencyLimit;
+  readonly copying: BudgetQueue;
 }
 
 export interface SaveOrder {
@@ -51,6 +51,18 @@ export interface SaveOrder {
 }
 
 /** The partition cannot be saved now. */
+/** A point file of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
+const fileMemoryBytes = 24 << 20;
+
+async function withFileMemory<Result>(memory: BudgetQueue, work: () => Promise<Result>): Promise<Result> {
+  if (!memory.tryReserve(fileMemoryBytes)) await new Promise<void>((start) => memory.reserve(fileMemoryBytes, start));
+  try {
+    return await work();
+  } finally {
+    memory.release(fileMemoryBytes);
+  }
+}
+
 export class SaveError extends Error {
   override readonly name = 'SaveError';
 }
@@ -168,7 +180,7 @@ export class PartitionSaver {
     leader.stored.pointSaves++;
     try {
       while (next() < end) {
-        files.push(await this.#context.copying.run(() => this.#writeFile(next(), end, earlier, bytesMin())));
+        files.push(await withFileMemory(this.#context.copying, () => this.#writeFile(next(), end, earlier, bytesMin())));
         if (next() === outdated?.endOffset) files = files.concat(reusable.slice(1));
         // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The point files then need the
         // newer record too.

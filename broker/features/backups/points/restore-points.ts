@@ -15,10 +15,9 @@ import { savePartitionsApi } from '../../../../common/protocol/generated/save-pa
 import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import { restoreStateOf } from '../../../core/metadata/feature-records/restore-state.ts';
 import { checkPeriods } from '../../bucket/rules/term.ts';
-import { bucketLimitsWithin } from '../../../limits.ts';
+import { BudgetQueue } from '../../../budget/budget-queue.ts';
 import type { BrokerPeers } from '../../../host/broker-peers.ts';
 import { BrokerCalls } from '../../../host/broker-calls.ts';
-import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import { pointAttempts } from '../../bucket/bucket-link.ts';
 import { TermKeeper } from '../../bucket/owner/term-keeper.ts';
 import type { TieredStorage, TieredStorageOptions } from '../../tiering/tiered-storage.ts';
@@ -42,8 +41,6 @@ export interface RestorePointsOptions
 const tickMs = 1_000;
 /** The tick until the bucket is tested. It is short, because uploads wait for the first check of the ownership. */
 const firstTicksMs = 100;
-/** A point file of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
-const fileMemoryBytes = 24 << 20;
 
 export class RestorePoints {
   readonly jobs: SaveJobs;
@@ -60,8 +57,7 @@ export class RestorePoints {
   constructor(options: RestorePointsOptions) {
     const { ports, storage, replicas, tiered } = options;
     const { calls, check, ownership, points: store, catalog } = tiered.bucket.link;
-    const { uploadBytesMax } = bucketLimitsWithin(ports.memoryBytesMax);
-    const copying = new ConcurrencyLimit(Math.max(1, Math.floor(uploadBytesMax / fileMemoryBytes)));
+    const copying = new BudgetQueue(ports.budgets.pointCopies);
     this.store = store;
     this.catalog = catalog;
     this.#options = options;

@@ -11,8 +11,9 @@ import type { ClientTraits, SubscriptionSet } from './subscription-set.ts';
 import type { InstanceIdentity, InstanceReport } from '../../../../common/admin-api/instance-report.ts';
 
 export const instanceLimits = {
-  /** As in Kafka. An instance takes up to 3 kB. */
+  /** As in Kafka. */
   instancesMax: 16_384,
+  instanceBytesMax: 3_072,
   instancesPerConnectionMax: 4,
   /** A little more than the longest interval. */
   idleMsMax: 3_900_000,
@@ -41,6 +42,11 @@ export class InstanceTable {
   /** The least recently used entry is first. */
   readonly #entries = new Map<string, InstanceEntry>();
   readonly #keysOfConnection = new Map<number, Set<string>>();
+  readonly #sizeMax: number;
+
+  constructor(bytesMax: number = Infinity) {
+    this.#sizeMax = Math.min(instanceLimits.instancesMax, bytesMax / instanceLimits.instanceBytesMax);
+  }
 
   use(
     caller: InstanceCaller,
@@ -57,7 +63,7 @@ export class InstanceTable {
     const { connectionId } = caller;
     const keys = this.#keysOfConnection.get(connectionId) ?? new Set();
     if (keys.size >= instanceLimits.instancesPerConnectionMax) this.#remove(keys.values().next().value!);
-    if (this.#entries.size >= instanceLimits.instancesMax) this.#remove(this.#entries.keys().next().value!);
+    if (this.#entries.size >= this.#sizeMax) this.#remove(this.#entries.keys().next().value!);
     this.#keysOfConnection.set(connectionId, keys.add(key));
     this.#entries.set(key, { instance, connectionId, generation, usedAt: now });
     return instance;

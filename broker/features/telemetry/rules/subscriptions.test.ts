@@ -150,6 +150,12 @@ test('100,000 instance ids on one connection evict no other client, and on many 
   assert.equal(table.size((instanceLimits.idleMsMax + 1) as MonotonicMs), 0);
 });
 
+test('a broker with little memory keeps fewer instances', () => {
+  const table = new InstanceTable(10 * instanceLimits.instanceBytesMax);
+  for (let id = 0; id < 20; id++) use(table, `many ${id}`, { connectionId: id });
+  assert.equal(table.size(0 as MonotonicMs), 10);
+});
+
 test('another user with the same instance id has an instance of its own, and a long client id is cut off', () => {
   const table = new InstanceTable();
   const own = use(table, 'same');

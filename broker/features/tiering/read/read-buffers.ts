@@ -4,7 +4,9 @@
 
 import { Chunk, type ChunkPool } from '../../../../common/base/chunk.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
-import type { BucketLimits } from '../../../limits.ts';
+import type { Budget } from '../../../budget/budget.ts';
+import type { Budgets } from '../../../budget/budgets.ts';
+import { type BucketLimits, bucketLimitsWithin } from '../../../limits.ts';
 
 /** A downloaded range of an object. */
 export interface ReadBuffer {
@@ -23,26 +25,33 @@ const idleMs = 30_000;
 const aheadShare = 0.75;
 
 export class ReadBuffers {
-  /** The memory of all ranges, including those whose download is running. */
-  bytes = 0;
   /** The memory of the copies that responses still hold. */
   responseBytes = 0;
   /** Number of running and queued downloads. */
   loads = 0;
   /** Number of logs that have ranges. They share the memory. */
   logs = 0;
-  readonly bytesMax: number;
   readonly pool: ChunkPool;
+  readonly #budget: Budget;
   readonly #limits: BucketLimits;
   readonly #clock: Pick<Clock, 'monotonic'>;
   /** The downloaded ranges, least recently used first. */
   readonly #buffers = new Set<ReadBuffer>();
 
-  constructor(pool: ChunkPool, clock: Pick<Clock, 'monotonic'>, limits: BucketLimits) {
+  constructor(pool: ChunkPool, clock: Pick<Clock, 'monotonic'>, budgets: Budgets) {
     this.pool = pool;
     this.#clock = clock;
-    this.#limits = limits;
-    this.bytesMax = limits.readBytesMax;
+    this.#limits = bucketLimitsWithin(budgets.table);
+    this.#budget = budgets.downloads;
+  }
+
+  /** The memory of all ranges, including those whose download is running. */
+  get bytes(): number {
+    return this.#budget.used;
+  }
+
+  get bytesMax(): number {
+    return this.#budget.limit;
   }
 
   /** The bytes that a response may take now. A response that has no records yet always gets some. */
@@ -78,12 +87,12 @@ export class ReadBuffers {
     const abandonedAt = isAhead ? -Infinity : this.#clock.monotonic() - abandonedMs;
     for (const buffer of this.#buffers) if (!fits() && buffer.usedAt <= abandonedAt) this.evict(buffer);
     if (!fits()) return undefined;
-    this.bytes += size;
+    this.#budget.charge(size);
     return this.pool.take(bytes);
   }
 
   free(chunk: Chunk): void {
-    this.bytes -= chunk.bytes.length;
+    this.#budget.release(chunk.bytes.length);
     chunk.release();
   }
 

@@ -7,7 +7,6 @@ import { DeletionDelay } from './deletion-delay.ts';
 import { JobSlots } from './job-slots.ts';
 import { type ListingFacts, type ListingKind, ListingSchedule } from './listing-schedule.ts';
 import { electionWait, type WaitingReplica } from './unclean-election.ts';
-import { UploadMemory } from './upload-memory.ts';
 
 const quiet: ListingFacts = {
   damagesVersion: 0,
@@ -102,15 +101,6 @@ test('a start allows deletions after the delay, and only while it is confirmed',
     delay.tick(now, start, 60);
     assert.equal(delay.deletableBelow(start), below, `at ${now}`);
   }
-});
-
-test('a small upload does not overtake a large one that waits for memory', () => {
-  const memory = new UploadMemory({ objectBytesMax: 8, uploadBytesMax: 10 });
-  const admitted: number[] = [];
-  for (const bytes of [6, 8, 1]) memory.reserve(bytes, () => void admitted.push(bytes));
-  assert.deepEqual(admitted, [6]);
-  memory.release(6);
-  assert.deepEqual(admitted, [6, 8, 1]);
 });
 
 test('an elected replica waits beyond its limit only for the outcome of a transaction', () => {

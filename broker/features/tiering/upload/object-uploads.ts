@@ -11,6 +11,7 @@ import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { decodeTrailer, encodeTrailer, type OpenTransaction } from '../../bucket/rules/object-format.ts';
 import { objectKey, type RemoteObject } from '../../bucket/rules/object-key.ts';
 import { openAfter } from '../../bucket/rules/open-transactions.ts';
+import { BudgetQueue } from '../../../budget/budget-queue.ts';
 import { type BucketLimits, bucketLimitsWithin } from '../../../limits.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
@@ -23,10 +24,10 @@ import type { BucketCheck } from '../../bucket/bucket-check.ts';
 import { downloadIntact } from '../../bucket/intact-download.ts';
 import type { TransferRate } from '../transfer-rate.ts';
 import { ObjectDraft } from '../rules/object-draft.ts';
-import { uploadBlockBytes, UploadMemory } from '../rules/upload-memory.ts';
+import { uploadBlockBytes, uploadReservation } from '../rules/upload-memory.ts';
 
 export interface ObjectUploadsOptions {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'memoryBytesMax'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'budgets'>;
   readonly calls: BucketCalls;
   /**
    * `check.checksChecksums` is true if the server rejects a put with a wrong checksum. Otherwise uploads are read back.
@@ -65,12 +66,12 @@ export class ObjectUploads {
   readonly #options: ObjectUploadsOptions;
   /** Slows uploads beside producers. If they write 1 MiB or more while an upload reads 10 MiB, it pauses for up to four fifths of the time. */
   readonly #pace: CatchUpPace;
-  readonly #memory: UploadMemory;
+  readonly #memory: BudgetQueue;
 
   constructor(options: ObjectUploadsOptions) {
     this.#options = options;
-    this.limits = bucketLimitsWithin(options.ports.memoryBytesMax);
-    this.#memory = new UploadMemory(this.limits);
+    this.limits = bucketLimitsWithin(options.ports.budgets.table);
+    this.#memory = new BudgetQueue(options.ports.budgets.uploads);
     this.#pace = new CatchUpPace(options.ports.clock, { producedWeight: 40, pauseFactorMax: 4 });
   }
 
@@ -79,7 +80,8 @@ export class ObjectUploads {
    * Rejects with ObjectStoreError, DiskError and CorruptLogError.
    */
   async upload(order: UploadOrder): Promise<UploadedObject | undefined> {
-    const bytes = this.#memory.reservationFor(order.bytes);
+    const { limit } = this.#options.ports.budgets.uploads;
+ const bytes = uploadReservation(order.bytes, this.limits.objectBytesMax, limit);
     await new Promise<void>((admit) => this.#memory.reserve(bytes, admit));
     const { log, from } = order;
     const draft = new ObjectDraft(from, log.epochs.epochFor(from as Offset), this.#options.ports.crc32c);

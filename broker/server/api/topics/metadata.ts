@@ -8,6 +8,7 @@
 // before version 4 does. The response waits for the new topic and has its partitions. An invalid name gets INVALID_TOPIC_EXCEPTION,
 // also without auto-creation. So does a name that collides with another topic. After other codes, clients would repeat the request.
 // A name that a mirror selects stays unknown, so that the client asks again until the mirror has copied the topic.
+// So does a name for which the budget `topics` has no room.
 //
 // Rights: a topic needs Describe, whether it exists or not. A list of all topics leaves out the others. Auto-creation needs Create on the
 // topic or on the cluster.
@@ -50,12 +51,15 @@ import { brokersOn, controllerAmong, leaderErrorCode, offlineReplicas } from './
 import { route, type AnyRoute } from '../../route.ts';
 import { inSlices } from '../../request-slicer.ts';
 import { mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
+import { clientOfRequest } from '../../../budget/client-key.ts';
+import type { TopicMemory } from '../../../host/metadata/topic-memory.ts';
 
 interface Dependencies extends Omit<AdminDependencies, 'staticConfigs'> {
   /** Replaces the image of `metadata` in the response. */
   readonly clientImage?: () => MetadataImage;
   /** Returns those of the names that no mirror selects. */
   readonly unreservedNames?: ((names: readonly string[]) => Promise<readonly string[]>) | undefined;
+  readonly topicMemory?: TopicMemory;
 }
 
 const idsSinceVersion = 12;
@@ -80,7 +84,7 @@ export function metadataRoute(dependencies: Dependencies): AnyRoute {
         errorCode.TOPIC_AUTHORIZATION_FAILED,
       ]);
       const createAndAnswer = (names: readonly string[]): MetadataResponse | Promise<MetadataResponse> => {
-        const allowed = affordableTopics(dependencies, names, context);
+        const allowed = admittedTopics(dependencies, names, context);
         if (allowed.length === 0) return answer(dependencies, request, context, new Map(denials));
         return create(dependencies, allowed, access).then((codes) =>
           answer(dependencies, request, context, new Map([...denials, ...codes])),
@@ -119,6 +123,13 @@ function missingTopics(
   return names.size > 0 && configs.brokerConfig(image).autoCreateTopicsEnable ? [...names] : [];
 }
 
+function admittedTopics(dependencies: Dependencies, names: readonly string[], context: RequestContext): readonly string[] {
+  const { topicMemory, configs, metadata } = dependencies;
+  const affordable = affordableTopics(dependencies, names, context);
+  const { numPartitions } = configs.brokerConfig(metadata.image());
+  return topicMemory?.admit(affordable, numPartitions, clientOfRequest(context)) ?? affordable;
+}
+
 const mayCreate = (access: Access | undefined, name: string): boolean =>
   access === undefined ||
   (access.allows('Describe', 'Topic', name) &&
@@ -126,7 +137,7 @@ const mayCreate = (access: Access | undefined, name: string): boolean =>
 
 /** Creates topics with the defaults of the broker. Returns the error codes of those that could not be created. */
 async function create(
-  { controller, random }: Dependencies,
+  { controller, random, topicMemory }: Dependencies,
   names: readonly string[],
   access: Access | undefined,
 ): Promise<ReadonlyMap<string, number>> {
@@ -142,6 +153,7 @@ async function create(
     .propose('createTopics', { topics, validateOnly: false })
     .then((results) => results.map(({ name, errorCode: code }): [string, number] => [name, code]));
   const codes = await orRefusal(work, (code) => names.map((name): [string, number] => [name, code]));
+  topicMemory?.endCreation(names);
   for (const [name, code] of codes)
     if (code === errorCode.NONE) access?.onChanged(`Topic:${name}`, 'auto-creation');
   return new Map(

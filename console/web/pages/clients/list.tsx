@@ -1,7 +1,7 @@
 /** All clients that the brokers have seen lately. */
 import type { JSX } from 'preact';
 
-import type { ClientSummary } from '../../../api/clients.ts';
+import type { ClientSummaries, ClientSummary } from '../../../api/clients.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { useQuery } from '../../shell/router.tsx';
 import { Button } from '../../ui/controls.tsx';
@@ -10,6 +10,7 @@ import { Badge, Card, PageHeader, Time } from '../../ui/layout.tsx';
 import { Empty, Loaded } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { unitColumn } from '../topics/columns.ts';
+import { BudgetList, BudgetNotice } from './budgets.tsx';
 import {
   clientKeyOf,
   Covered,
@@ -111,25 +112,32 @@ const causeColumns: ReadonlyMap<string, Column<ClientSummary>> = new Map<string,
   ],
 ]);
 
-function ClientTable({ clients }: { clients: readonly ClientSummary[] }): JSX.Element {
+function ClientTable({ clients, budgets }: Pick<ClientSummaries, 'clients' | 'budgets'>): JSX.Element {
   const [chosen, choose] = useQuery('show');
   const view = views.find(({ value }) => value === chosen) ?? views[0]!;
   const cause = causeColumns.get(view.value);
+  const showsBudgets = chosen === 'budgets' && budgets.length > 0;
   const toolbar = (
     <div class="client-marks" role="group" aria-label="Show">
       {views.map(({ value, label, has }) => (
-        <Button key={value} kind="quiet" pressed={value === view.value} onClick={() => choose(value)}>
+        <Button key={value} kind="quiet" pressed={!showsBudgets && value === view.value} onClick={() => choose(value)}>
           {label} {formatCount(clients.filter(has).length)}
         </Button>
       ))}
+      {budgets.length > 0 && (
+        <Button kind="quiet" pressed={showsBudgets} onClick={() => choose('budgets')}>
+          Budgets
+        </Button>
+      )}
     </div>
   );
   const title = view.value === '' ? 'No client has connected' : `No client is ${view.label.toLowerCase()}`;
   return (
     <>
+      <BudgetNotice budgets={budgets} />
       {toolbar}
       <Card flush>
-        <Table
+{showsBudgets ? <BudgetList budgets={budgets} /> : <Table
           label="Clients"
           rows={clients.filter(view.has)}
           columns={[...columns, ...(cause ? [cause] : figureColumns)]}
@@ -137,7 +145,7 @@ function ClientTable({ clients }: { clients: readonly ClientSummary[] }): JSX.El
           search={(one) => [searchTextOf(one), ...one.writtenTopics, ...one.readTopics].join(' ')}
           defaultSort="state"
           empty={<Empty icon="client" title={title} />}
-        />
+/>}
       </Card>
     </>
   );
@@ -153,7 +161,7 @@ export default function Clients(): JSX.Element {
       <Loaded from={usePoll('GET /clients')}>
         {(list) => (
           <Covered coverage={list}>
-            <ClientTable clients={list.clients} />
+            <ClientTable clients={list.clients} budgets={list.budgets} />
           </Covered>
         )}
       </Loaded>

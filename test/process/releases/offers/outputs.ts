@@ -152,6 +152,7 @@ async function sampleGroups(samples: Samples, bootstrap: string): Promise<void> 
     await committed;
     await samples.take('client list');
     await samples.take('client describe', 'caudal-cli');
+    await samples.take('client budgets');
     await samples.take('group list');
     await samples.take('group describe', 'billing');
   } finally {
