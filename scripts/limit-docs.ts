@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 
 import * as limits from '../broker/limits.ts';
 import { connectionLimits } from '../common/peer/limits.ts';
+import { budgetSections } from './budget-docs.ts';
 import { code, type GeneratedPage, table } from './generated-page.ts';
 
 const sources = ['../common/peer/limits.ts', '../broker/limits.ts'].map(
@@ -51,6 +52,7 @@ function body(): string {
     return `## ${title}\n\n${table(['Name', 'Value', 'Meaning'], rows)}\n`;
   };
   return [
+    budgetSections(),
     section('Limits of connections', { ...connectionLimits }),
     section('Limits of logins', { ...limits.loginLimits }),
     section('Limits of storage', { ...limits.storageLimits }),

@@ -24,7 +24,7 @@ export interface Share {
 
 /** Fractions of `stateBytes`. */
 const stateShares: Record<StateKind, Share> = {
-  topics: { floor: 1 / 64, max: 3 / 4 },
+  topics: { floor: 1 / 64, max: 1 / 2 },
   producers: { floor: 1 / 16, max: 3 / 4 },
   transactions: { floor: 1 / 32, max: 3 / 4 },
   groups: { floor: 1 / 16, max: 3 / 4 },
@@ -52,7 +52,14 @@ const workMiBMax: Record<WorkKind, number> = {
 const workFloor = 1 / 64;
 
 export type WorkKind = 'compaction' | 'conversions' | 'uploads' | 'downloads' | 'pointCopies';
-export type StateKind = 'topics' | 'producers' | 'transactions' | 'groups' | 'shares' | 'schemas' | 'fetchSessions';
+export type StateKind =
+  | 'topics'
+  | 'producers'
+  | 'transactions'
+  | 'groups'
+  | 'shares'
+  | 'schemas'
+  | 'fetchSessions';
 export type BufferKind = 'requests' | 'responses' | 'connections';
 /** `descriptors` counts the connections of clients. All others count bytes. */
 export type BudgetKind = StateKind | BufferKind | WorkKind | 'descriptors';
@@ -65,7 +72,9 @@ export interface BudgetTable {
   readonly limits: ProcessLimits;
   /** Bytes that clients cannot take. `peers` is for the requests and responses of other brokers. */
   readonly reserves: Readonly<Record<'runtime' | 'garbage' | 'peers' | 'quorum' | 'log', number>>;
-  readonly caches: Readonly<Record<'tail' | 'freeChunks' | 'indexes' | 'readAhead' | 'clientList' | 'telemetry', number>>;
+  readonly caches: Readonly<
+    Record<'tail' | 'freeChunks' | 'indexes' | 'readAhead' | 'clientList' | 'telemetry', number>
+  >;
   readonly poolBytes: number;
   /** The part of the pool that state may take. It fits in the heap. */
   readonly stateBytes: number;

@@ -5,7 +5,7 @@
 
 import { type ClientKey, clientKey, nameOfClient, otherClients, unknownClient } from './client-key.ts';
 
-export type Admission = 'go' | 'slow' | 'refuse';
+export type BudgetAnswer = 'go' | 'slow' | 'refuse';
 
 /** The action of an owner against a client. */
 export type Measure = 'slowed' | 'refused' | 'closed';
@@ -52,7 +52,7 @@ export class Budget {
   }
 
   /** Changes nothing. */
-  admit(amount: number, client: ClientKey = unknownClient): Admission {
+  admit(amount: number, client: ClientKey = unknownClient): BudgetAnswer {
     const free = 1 - (this.#used + amount) / this.limit;
     if (free >= 0.25) return 'go';
     if (free < 0) return 'refuse';

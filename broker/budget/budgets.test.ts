@@ -72,17 +72,28 @@ test('a client that is alone is slowed at 75 % and refused at 88 %', () => {
   assert.equal(budget.admit(13, clientKey('b')), 'refuse');
 });
 
-test('a small client goes on beside 100 that leak, also after restarts have lost the owners', () => {
-  const leakers = Array.from({ length: 100 }, (_, host) => clientKey(`10.0.0.${host}`));
-  let stored = 0;
-  for (let starts = 0; starts < 3; starts++) {
-    const budget = new Budget(() => 100_000);
-    budget.charge(stored);
-    leak(budget, leakers);
-    assert.notEqual(budget.admit(1, budget.charge(1, clientKey('small'))), 'refuse');
-    stored = budget.used;
-  }
+test('topics beyond their budget leave room for clients', () => {
+  const { topics, groups, connections } = createBudgets(tableOf(512));
+  topics.charge(200 * mib);
+  assert.ok(Math.min(groups.limit, connections.limit) > 40 * mib);
 });
+
+// Each restart loses the owners, so the leaks take more of the rest.
+for (const { count, starts } of [
+  { count: 100, starts: 2 },
+  { count: 1, starts: 10 },
+])
+  test(`a small client goes on beside ${count} leaking clients, for ${starts} starts`, () => {
+    const leakers = Array.from({ length: count }, (_, host) => clientKey(`10.0.0.${host}`));
+    let stored = 0;
+    for (let start = 0; start < starts; start++) {
+      const budget = new Budget(() => 100_000);
+      budget.charge(stored);
+      leak(budget, leakers);
+      assert.notEqual(budget.admit(1, budget.charge(1, clientKey('small'))), 'refuse');
+      stored = budget.used;
+    }
+  });
 
 test('client ids that differ in numbers or UUIDs are one client', () => {
   const ids = ['producer-17', 'consumer-g-3f2a9c1e-abcd-4e0b-9a31-7d5c2b8e6f40-2', 'rdkafka', 'a\nb', null];

@@ -22,7 +22,7 @@ export function createBudgets(table: BudgetTable = budgetTable()): Budgets {
   const { shares, stateBytes, poolBytes } = table;
   const workFloors = workKinds.reduce((sum, kind) => sum + shares[kind].floor, 0);
   const budgets = { descriptors: new Budget(() => shares.descriptors.max) } as Record<BudgetKind, Budget>;
-  const members: { readonly budget: Budget; readonly floor: number }[] = [];
+  const members: { readonly budget: Budget; readonly floor: number; readonly countedMax: number }[] = [];
   // A budget gives way to those of its own rank, and of the ranks before it.
   const addRank = (kinds: readonly BudgetKind[], bytes: number): void => {
     const count = members.length + kinds.length;
@@ -32,12 +32,14 @@ export function createBudgets(table: BudgetTable = budgetTable()): Budgets {
         let left = bytes;
         for (let at = 0; at < count; at++) {
           const other = members[at]!;
-          if (other.budget !== budget) left -= Math.max(other.floor, other.budget.used);
+          if (other.budget !== budget)
+            left -= Math.max(other.floor, Math.min(other.countedMax, other.budget.used));
         }
         return Math.max(floor, Math.min(max, left));
       });
       budgets[kind] = budget;
-      members.push({ budget, floor });
+      // An administrator may create topics beyond their budget. That must not lock all clients out.
+      members.push({ budget, floor, countedMax: kind === 'topics' ? max : Infinity });
     }
   };
   addRank(stateKinds, stateBytes);

@@ -30,10 +30,7 @@ import { IndexPages } from '../log/segment/index-pages.ts';
 
 export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep' | 'onLostFile'> {
   /** An offline command has no timers, and never pauses. */
-  readonly ports: Pick<
-    BrokerPorts,
-    'disk' | 'crc32c' | 'clock' | 'random' | 'logger' | 'bucket'
-  > &
+  readonly ports: Pick<BrokerPorts, 'disk' | 'crc32c' | 'clock' | 'random' | 'logger' | 'bucket'> &
     Partial<Pick<BrokerPorts, 'timers' | 'budgets'>>;
   readonly directory: string;
   readonly image: MetadataImage;
@@ -97,8 +94,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
     chunkBytesMin: limits.poolChunkBytesMin,
     // An upload returns the memory of a whole object at once, and the next one needs it again.
     freeBytesMax:
-      table.caches.freeChunks +
-      (ports.bucket === undefined ? 0 : bucketLimitsWithin(table).objectBytesMax),
+      table.caches.freeChunks + (ports.bucket === undefined ? 0 : bucketLimitsWithin(table).objectBytesMax),
   });
   const walFolder = `${directory}/wal`;
   const foreign = !disk.exists(walFolder);

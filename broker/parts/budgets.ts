@@ -27,7 +27,9 @@ export function budgetsPart({ ports: { budgets, logger, clock } }: BrokerContext
       registry.observe(metrics.limit, () => budgetKinds.map((kind) => [[kind], budgets[kind].limit]));
       registry.observe(metrics.measures, () =>
         clientBudgetKinds.flatMap((kind) =>
-          Object.entries(budgets[kind].measures).map(([action, count]): MetricSample => [[kind, action], count]),
+          Object.entries(budgets[kind].measures).map(
+            ([action, count]): MetricSample => [[kind, action], count],
+          ),
         ),
       );
     },

@@ -89,7 +89,9 @@ export function producePart(
     routes: [
       produceRoute(handler, new GateChain(gates, partitionVerifier)),
       whenBrokersAreActive(
-        stranded.redirecting(metadataRoute({ ...adminDependencies(context), clientImage, unreservedNames, topicMemory })),
+        stranded.redirecting(
+          metadataRoute({ ...adminDependencies(context), clientImage, unreservedNames, topicMemory }),
+        ),
         {
           metadata,
           deadlines,

@@ -72,7 +72,8 @@ export class Conversions {
     request: ConvertingRequest,
     convert: () => Promise<TimedConversion<Result>>,
   ): Promise<Result | undefined> {
-    if (!this.#memory.tryReserve(bytes)) await new Promise<void>((start) => this.#memory.reserve(bytes, start));
+    if (!this.#memory.tryReserve(bytes))
+      await new Promise<void>((start) => this.#memory.reserve(bytes, start));
     try {
       const { result, workMs } = await convert();
       request.conversionMs = (request.conversionMs ?? 0) + workMs;

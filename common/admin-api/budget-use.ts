@@ -1,7 +1,7 @@
 /** The use of the budgets of memory and file descriptors. Clients choose their ids: treat these as untrusted text. */
 
 /** In each name, a `*` stands for any text. */
-export interface BudgetHolder {
+export interface BudgetClient {
   readonly clientId: string;
   readonly user: string;
   readonly address: string;
@@ -19,7 +19,7 @@ export interface BudgetUse {
   readonly refused: number;
   readonly closed: number;
   /** The largest is first. State that the broker has loaded or replicated has no holder. */
-  readonly largest: readonly BudgetHolder[];
+  readonly largest: readonly BudgetClient[];
 }
 
 export const percentUsed = ({ used, limit }: BudgetUse): number => Math.round((100 * used) / limit);

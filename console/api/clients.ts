@@ -111,7 +111,12 @@ const budgetUse = Type.Object({
   refused: count('How often it has refused a client.'),
   closed: count('How often it has closed a connection.'),
   largest: Type.Array(
-    Type.Object({ clientId: Type.String(), user: Type.String(), address: Type.String(), amount: Type.Integer() }),
+    Type.Object({
+      clientId: Type.String(),
+      user: Type.String(),
+      address: Type.String(),
+      amount: Type.Integer(),
+    }),
     { description: 'The clients that hold most. In a name, a * stands for any text.' },
   ),
 });

@@ -6,6 +6,8 @@ import { sequentialReadLimitsWithin } from './sequential-limits.ts';
 
 test('readers share up to 128 MiB of blocks, by the memory limit', () => {
   const sharedMiB = (limitMiB: number): number =>
-    sequentialReadLimitsWithin(budgetTable({ ...ampleLimits, memoryBytes: limitMiB * 2 ** 20 })).sharedBytesMax / 2 ** 20;
+    sequentialReadLimitsWithin(budgetTable({ ...ampleLimits, memoryBytes: limitMiB * 2 ** 20 }))
+      .sharedBytesMax /
+    2 ** 20;
   assert.deepEqual([256, 512, 1024, 8192].map(sharedMiB), [16, 32, 64, 128]);
 });

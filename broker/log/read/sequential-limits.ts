@@ -5,5 +5,9 @@ import { type SequentialReadLimits, storageLimits } from '../../limits.ts';
 
 export function sequentialReadLimitsWithin({ caches }: BudgetTable): SequentialReadLimits {
   const limits = storageLimits.sequentialReads;
-  return { ...limits, bytesMax: Math.min(limits.bytesMax, caches.readAhead), sharedBytesMax: caches.readAhead };
+  return {
+    ...limits,
+    bytesMax: Math.min(limits.bytesMax, caches.readAhead),
+    sharedBytesMax: caches.readAhead,
+  };
 }

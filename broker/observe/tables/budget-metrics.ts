@@ -7,7 +7,9 @@ export const budgetMetrics: Readonly<Record<'used' | 'limit' | 'measures', Metri
   used: gauge('caudal_budget_used', 'Use of a budget, in bytes. `descriptors` counts file descriptors.', [
     'budget',
   ]),
-  limit: gauge('caudal_budget_limit', 'Limit of a budget. It falls while other budgets use much.', ['budget']),
+  limit: gauge('caudal_budget_limit', 'Limit of a budget. It falls while other budgets use much.', [
+    'budget',
+  ]),
   measures: counter(
     'caudal_budget_actions_total',
     'Actions against clients because a budget was short: `slowed`, `refused` or `closed`.',

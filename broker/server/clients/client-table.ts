@@ -39,7 +39,7 @@ export class ClientTable implements DetailBudget {
   #now: number;
 
   constructor(now: number, bytesMax: number = fullTableBytes) {
- this.#scale = Math.min(1, bytesMax / fullTableBytes);
+    this.#scale = Math.min(1, bytesMax / fullTableBytes);
     this.startMs = now;
     this.#now = now;
   }

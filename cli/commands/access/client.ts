@@ -18,10 +18,12 @@ export function clientCommand(): Command {
 }
 
 function budgetsVerb(): Command {
-  return verb('budgets', 'show the clients that hold most memory and connections').action(async (options: Common) => {
-    const { budgetsCommand } = await import('../../client/budgets.ts');
-    await withCluster(options, (cluster) => budgetsCommand(cluster, options.output));
-  });
+  return verb('budgets', 'show the clients that hold most memory and connections').action(
+    async (options: Common) => {
+      const { budgetsCommand } = await import('../../client/budgets.ts');
+      await withCluster(options, (cluster) => budgetsCommand(cluster, options.output));
+    },
+  );
 }
 
 function listVerb(): Command {

@@ -30,7 +30,10 @@ export function clientRoutes(routes: Routes): void {
     async handle({ cluster, identity, query: { user, topic, outdated } }) {
       const filter = { user, topic, isOutdated: outdated };
       const silent = await silentBrokersOf(identity);
-const [listing, { budgets }] = await Promise.all([describeClients(cluster, filter, silent), describeBudgets(cluster, silent)]);
+      const [listing, { budgets }] = await Promise.all([
+        describeClients(cluster, filter, silent),
+        describeBudgets(cluster, silent),
+      ]);
       return { ...listing, budgets, clients: listing.clients.map(summaryOf) };
     },
   });

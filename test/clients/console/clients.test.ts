@@ -172,7 +172,9 @@ test('the page of a client has its errors and what it measures, and its id stays
 
 test('the view of the budgets names the client that holds most', async (context) => {
   for (const id of [1, 2])
-    await kcat(['-b', broker.bootstrap, '-P', '-t', `reply-${id}`, '-X', `client.id=job-${id}`], { input: 'a\n' });
+    await kcat(['-b', broker.bootstrap, '-P', '-t', `reply-${id}`, '-X', `client.id=job-${id}`], {
+      input: 'a\n',
+    });
   const page = await open(context, 'clients');
   await page.getByRole('button', { name: 'Budgets' }).click();
   const rows = await rowsOf(page, 'Budgets');

@@ -10,7 +10,20 @@ import { temporaryFolder } from '../../support/process.ts';
 const root = join(import.meta.dirname, '../../..');
 
 /** The part of the base image, Debian with Node, that the page or the `caudal` script may use. */
-const ofBaseImage = ['bash', 'cat', 'cp', 'flock', 'grep', 'ls', 'mv', 'node', 'readlink', 'rm', 'sh'];
+const ofBaseImage = [
+  'bash',
+  'cat',
+  'cp',
+  'flock',
+  'grep',
+  'ls',
+  'mv',
+  'node',
+  'readlink',
+  'rm',
+  'sh',
+  'xargs',
+];
 
 /** The links that image/install.sh puts on the PATH, with their targets in this clone. */
 const installed = new Map(

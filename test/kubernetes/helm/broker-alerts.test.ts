@@ -167,33 +167,37 @@ test(
   },
 );
 
-test('a budget and the heap fire alerts before they are full, but not for work or garbage', options, (context) => {
-  const alert = (name: string): string => `alertname="${name}",instance="a"`;
-  const budget = (name: string, values: string): object[] => [
-    { series: `caudal_budget_used{instance="a",budget="${name}"}`, values },
-    { series: `caudal_budget_limit{instance="a",budget="${name}"}`, values: '100x30' },
-  ];
-  return assertRulesBehave(context, file, [
-    {
-      interval: '1m',
-      input_series: [
-        ...budget('groups', '50x9 65x20'),
-        ...workKinds.flatMap((kind) => budget(kind, '100x30')),
-        { series: 'caudal_budget_actions_total{instance="a",action="refused"}', values: '0x19 3x10' },
-      ],
-      promql_expr_test: [
-        firing(9, []),
-        firing(16, [alert('CaudalBudgetNearlyFull')]),
-        firing(21, [alert('CaudalBudgetNearlyFull'), alert('CaudalClientsRefused')]),
-      ],
-    },
-    {
-      interval: '1m',
-      input_series: [
-        { series: 'caudal_heap_used_bytes{instance="a"}', values: '90 90 40 90 90 40 90 90 40 80x20' },
-        { series: 'caudal_heap_limit_bytes{instance="a"}', values: '100x30' },
-      ],
-      promql_expr_test: [firing(15, []), firing(20, [alert('CaudalHeapNearlyFull')])],
-    },
-  ]);
-});
+test(
+  'a budget and the heap fire alerts before they are full, but not for work or garbage',
+  options,
+  (context) => {
+    const alert = (name: string): string => `alertname="${name}",instance="a"`;
+    const budget = (name: string, values: string): object[] => [
+      { series: `caudal_budget_used{instance="a",budget="${name}"}`, values },
+      { series: `caudal_budget_limit{instance="a",budget="${name}"}`, values: '100x30' },
+    ];
+    return assertRulesBehave(context, file, [
+      {
+        interval: '1m',
+        input_series: [
+          ...budget('groups', '50x9 65x20'),
+          ...workKinds.flatMap((kind) => budget(kind, '100x30')),
+          { series: 'caudal_budget_actions_total{instance="a",action="refused"}', values: '0x19 3x10' },
+        ],
+        promql_expr_test: [
+          firing(9, []),
+          firing(16, [alert('CaudalBudgetNearlyFull')]),
+          firing(21, [alert('CaudalBudgetNearlyFull'), alert('CaudalClientsRefused')]),
+        ],
+      },
+      {
+        interval: '1m',
+        input_series: [
+          { series: 'caudal_heap_used_bytes{instance="a"}', values: '90 90 40 90 90 40 90 90 40 80x20' },
+          { series: 'caudal_heap_limit_bytes{instance="a"}', values: '100x30' },
+        ],
+        promql_expr_test: [firing(15, []), firing(20, [alert('CaudalHeapNearlyFull')])],
+      },
+    ]);
+  },
+);

@@ -15,7 +15,7 @@ import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { brokerPort } from '../world/sim-broker.ts';
 
 test('a client that creates topics without end is refused and named, and another one goes on', () => {
-  const three = new ClusterOfThree(1, ['caudal.deleted.topics.ms=0']);
+  const three = new ClusterOfThree(1, ['caudal.topic.undelete.ms=0']);
   const named: unknown[] = [];
   for (const machine of three.machines) {
     machine.budgetTable = budgetTable(ampleLimits, { topics: 200_000 });

@@ -50,12 +50,12 @@ export interface SaveOrder {
   readonly isWanted: () => boolean;
 }
 
-/** The partition cannot be saved now. */
 /** A point file of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
 const fileMemoryBytes = 24 << 20;
 
 async function withFileMemory<Result>(memory: BudgetQueue, work: () => Promise<Result>): Promise<Result> {
-  if (!memory.tryReserve(fileMemoryBytes)) await new Promise<void>((start) => memory.reserve(fileMemoryBytes, start));
+  if (!memory.tryReserve(fileMemoryBytes))
+    await new Promise<void>((start) => memory.reserve(fileMemoryBytes, start));
   try {
     return await work();
   } finally {
@@ -63,6 +63,7 @@ async function withFileMemory<Result>(memory: BudgetQueue, work: () => Promise<R
   }
 }
 
+/** The partition cannot be saved now. */
 export class SaveError extends Error {
   override readonly name = 'SaveError';
 }
@@ -180,7 +181,11 @@ export class PartitionSaver {
     leader.stored.pointSaves++;
     try {
       while (next() < end) {
-        files.push(await withFileMemory(this.#context.copying, () => this.#writeFile(next(), end, earlier, bytesMin())));
+        files.push(
+          await withFileMemory(this.#context.copying, () =>
+            this.#writeFile(next(), end, earlier, bytesMin()),
+          ),
+        );
         if (next() === outdated?.endOffset) files = files.concat(reusable.slice(1));
         // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The point files then need the
         // newer record too.

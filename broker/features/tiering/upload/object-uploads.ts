@@ -81,7 +81,7 @@ export class ObjectUploads {
    */
   async upload(order: UploadOrder): Promise<UploadedObject | undefined> {
     const { limit } = this.#options.ports.budgets.uploads;
- const bytes = uploadReservation(order.bytes, this.limits.objectBytesMax, limit);
+    const bytes = uploadReservation(order.bytes, this.limits.objectBytesMax, limit);
     await new Promise<void>((admit) => this.#memory.reserve(bytes, admit));
     const { log, from } = order;
     const draft = new ObjectDraft(from, log.epochs.epochFor(from as Offset), this.#options.ports.crc32c);

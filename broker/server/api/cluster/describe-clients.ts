@@ -31,9 +31,10 @@ export const describeClientsRoute = (source: ClientSource, budgets: Budgets): An
     quota: { kind: 'request' },
     isWrite: false,
     handle(request, { access }) {
- if (request.onlyBudgets) return describeClientsResponse({ budgets: describeBudgets(budgets) });
- return request.topic !== null && access?.check('Describe', 'Topic', request.topic) === false
+      if (request.onlyBudgets) return describeClientsResponse({ budgets: describeBudgets(budgets) });
+      return request.topic !== null && access?.check('Describe', 'Topic', request.topic) === false
         ? describeClientsResponse({ errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED })
-        : new ClientPage(source, access).build(request);},
+        : new ClientPage(source, access).build(request);
+    },
     failure: (_request, code) => describeClientsResponse({ errorCode: code }),
   });

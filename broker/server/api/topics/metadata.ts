@@ -123,7 +123,11 @@ function missingTopics(
   return names.size > 0 && configs.brokerConfig(image).autoCreateTopicsEnable ? [...names] : [];
 }
 
-function admittedTopics(dependencies: Dependencies, names: readonly string[], context: RequestContext): readonly string[] {
+function admittedTopics(
+  dependencies: Dependencies,
+  names: readonly string[],
+  context: RequestContext,
+): readonly string[] {
   const { topicMemory, configs, metadata } = dependencies;
   const affordable = affordableTopics(dependencies, names, context);
   const { numPartitions } = configs.brokerConfig(metadata.image());

@@ -120,7 +120,12 @@ function ClientTable({ clients, budgets }: Pick<ClientSummaries, 'clients' | 'bu
   const toolbar = (
     <div class="client-marks" role="group" aria-label="Show">
       {views.map(({ value, label, has }) => (
-        <Button key={value} kind="quiet" pressed={!showsBudgets && value === view.value} onClick={() => choose(value)}>
+        <Button
+          key={value}
+          kind="quiet"
+          pressed={!showsBudgets && value === view.value}
+          onClick={() => choose(value)}
+        >
           {label} {formatCount(clients.filter(has).length)}
         </Button>
       ))}
@@ -137,15 +142,19 @@ function ClientTable({ clients, budgets }: Pick<ClientSummaries, 'clients' | 'bu
       <BudgetNotice budgets={budgets} />
       {toolbar}
       <Card flush>
-{showsBudgets ? <BudgetList budgets={budgets} /> : <Table
-          label="Clients"
-          rows={clients.filter(view.has)}
-          columns={[...columns, ...(cause ? [cause] : figureColumns)]}
-          rowKey={clientKeyOf}
-          search={(one) => [searchTextOf(one), ...one.writtenTopics, ...one.readTopics].join(' ')}
-          defaultSort="state"
-          empty={<Empty icon="client" title={title} />}
-/>}
+        {showsBudgets ? (
+          <BudgetList budgets={budgets} />
+        ) : (
+          <Table
+            label="Clients"
+            rows={clients.filter(view.has)}
+            columns={[...columns, ...(cause ? [cause] : figureColumns)]}
+            rowKey={clientKeyOf}
+            search={(one) => [searchTextOf(one), ...one.writtenTopics, ...one.readTopics].join(' ')}
+            defaultSort="state"
+            empty={<Empty icon="client" title={title} />}
+          />
+        )}
       </Card>
     </>
   );

@@ -1274,6 +1274,42 @@ spec:
             severity: warning
             team: data
         -
+          alert: CaudalBudgetNearlyFull
+          annotations:
+            description: caudal client budgets names the largest clients. Stop a client that
+              leaks, or raise the limits of the broker.
+            summary: The budget {{ $labels.budget }} of {{ or $labels.pod $labels.instance }}
+              is more than 60% full
+          expr: caudal_budget_used{budget!~"compaction|conversions|uploads|downloads|pointCopies"}
+            / caudal_budget_limit > 0.6
+          for: 5m
+          labels:
+            severity: warning
+            team: data
+        -
+          alert: CaudalClientsRefused
+          annotations:
+            description: The log of the broker and caudal client budgets name the clients. See
+              the runbook.
+            summary: The budget {{ $labels.budget }} of {{ or $labels.pod $labels.instance }}
+              refuses clients
+          expr: sum without (action) (increase(caudal_budget_actions_total{action!="slowed"}[10m]))
+            > 0
+          labels:
+            severity: warning
+            team: data
+        -
+          alert: CaudalHeapNearlyFull
+          annotations:
+            description: The process ends when its heap is full. Raise its memory limit. caudal
+              client budgets shows what a broker holds.
+            summary: The heap of {{ or $labels.pod $labels.instance }} is more than 75% full
+          expr: min_over_time(caudal_heap_used_bytes[5m]) / caudal_heap_limit_bytes > 0.75
+          for: 5m
+          labels:
+            severity: warning
+            team: data
+        -
           alert: CaudalCompactionGivenUp
           annotations:
             description: The log has corrupt data, or a batch that cannot be decompressed. See
