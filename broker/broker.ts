@@ -62,6 +62,7 @@ import { keptPart } from './parts/kept.ts';
 import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { producePart, producePath } from './parts/produce.ts';
+import { producerBudgetPart } from './parts/producer-budget.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 import { undeletePart } from './parts/undelete.ts';
 import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
@@ -166,6 +167,7 @@ export class Broker {
     this.#add(budgetsPart(context));
     const clients = this.#add(clientsPart(context, telemetry.clientReports));
     // These two are last, because they take the gates and the routes of the parts before them.
+    this.#add(producerBudgetPart(context, partitions));
     this.#add(producePart(context, partitions, produce, this.#parts));
     const { endpoint, served } = this.#add(endpointPart(context, partitions, clients, this.#parts));
 

@@ -15,7 +15,7 @@ const meanings: Readonly<Record<Exclude<BudgetKind, 'descriptors'>, readonly [st
   fetchSessions: ['Fetch sessions', 'Consumers fetch without a session'],
   producers: [
     'Idempotent producers, with 105 to 265 bytes for each replica that they have written to',
-    'New producers get COORDINATOR_LOAD_IN_PROGRESS or NOT_ENOUGH_REPLICAS. Idle ones expire early',
+    'New producers get NOT_ENOUGH_REPLICAS. Idle ones expire early',
   ],
   transactions: ['Transactional ids', 'New ids get COORDINATOR_LOAD_IN_PROGRESS. Unused ones expire early'],
   groups: ['Groups, members and offsets', 'New ones are refused'],

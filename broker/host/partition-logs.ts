@@ -134,6 +134,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
         budget: ports.timers?.budget ?? unlimitedBudget,
         random,
         logger,
+        producerBudget: ports.budgets?.producers,
         keptMs: configs.brokerConfig(image).caudalKeptRecordsMs,
       },
       wal,

@@ -103,6 +103,6 @@ function transactionProblem({ disk, crc32c }: Source, path: string): string | un
     .at(-1);
   const bytes = newest === undefined ? undefined : readFileIfAny(disk, `${path}/${newest}`);
   const producers = bytes === undefined ? [] : (decodeProducerSnapshot(bytes, crc32c) ?? []);
-  const isOpen = producers.some(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0);
+  const isOpen = Iterator.from(producers).some(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0);
   return isOpen ? 'has an open transaction' : undefined;
 }

@@ -31,6 +31,8 @@ import { WalBypass } from './wal-bypass.ts';
 import { FolderMoves } from './folder-moves.ts';
 import type { SegmentContext } from './segment/segment.ts';
 import { idInHiddenName } from '../../common/protocol/hidden-name.ts';
+import { Budget } from '../budget/budget.ts';
+import { ProducerMemory } from '../core/partition/producer-memory.ts';
 
 export interface LogStoreContext extends FolderContext {
   readonly files: FilePool;
@@ -40,6 +42,8 @@ export interface LogStoreContext extends FolderContext {
   readonly budget: WorkBudget;
   /** The value of `caudal.kept.records.ms` at the start. */
   readonly keptMs: number;
+  /** Tools have none. */
+  readonly producerBudget?: Budget | undefined;
 }
 
 export type { DiskState };
@@ -67,6 +71,7 @@ export class LogStore {
   readonly truncator: LogTruncator = new LogTruncator(this);
   readonly deletions: ScheduledDeletions;
   readonly kept: KeptStore;
+  readonly producerMemory: ProducerMemory;
   /** The logs that `drop` removes once their records are kept. They still have their names. */
   readonly leaving: Set<StoredPartition> = new Set();
   readonly folders: FolderMoves = new FolderMoves(this);
@@ -78,6 +83,7 @@ export class LogStore {
   constructor(context: LogStoreContext, wal: WriteAheadLog) {
     this.context = context;
     this.wal = wal;
+    this.producerMemory = new ProducerMemory(context.producerBudget ?? new Budget());
     this.deletions = new ScheduledDeletions(context.disk);
     this.kept = new KeptStore(this, () => context.keptMs);
     this.#health = new DiskHealth(context, wal, {
@@ -168,6 +174,7 @@ export class LogStore {
       },
       state,
     );
+    this.producerMemory.add(log.producers);
     const stored = new StoredPartition(log, config.flushMode === 'durable');
     stored.walClient = this.wal.client(topicId, partition as PartitionId, (offset) => {
       // The write-ahead log may still complete a group whose write to the segment has taken the disk offline.
@@ -450,6 +457,7 @@ export class LogStore {
     this.#partitions.delete(log.name);
     this.#byTopicId.delete(`${log.topicId}/${log.partition}`);
     this.folders.forget(log);
+    this.producerMemory.remove(log.producers);
     log.closed = true;
   }
 }

@@ -23,10 +23,11 @@ import {
 } from './truncation.ts';
 import type { WalBypass } from './wal-bypass.ts';
 import type { WriteAheadLog } from './wal/write-ahead-log.ts';
+import type { WorkBudget } from '../../common/port/turn-budget.ts';
 
 /** The parts of `LogStore` that a truncation uses. */
 interface TruncatedStore {
-  readonly context: FolderContext & { readonly clock: Clock };
+  readonly context: FolderContext & { readonly clock: Clock; readonly budget: WorkBudget };
   readonly wal: WriteAheadLog;
   readonly deletions: ScheduledDeletions;
   readonly kept: KeptStore;
@@ -99,9 +100,9 @@ export class LogTruncator {
 
   async #rebuildProducers({ log, hadNoProducers }: StoredPartition): Promise<void> {
     const { producers } = log;
-    const known = new Set(Array.from(producers.entries(), ({ producerId }) => producerId));
+    const known = producers.known();
     const removesReset = (producers.reset?.markerOffset ?? -1) >= log.logEndOffset;
-    await rebuildProducers(log, hadNoProducers ? log.recoveryPoint : undefined);
+    await rebuildProducers(log, hadNoProducers ? log.recoveryPoint : undefined, this.#store.context.budget);
     // The others have expired, unless a reset marker had removed them.
     if (!removesReset) producers.retainOnly(known);
   }

@@ -10,8 +10,10 @@ import type { Segment } from './segment/segment.ts';
 import { fileNames, newestSnapshot } from './files/snapshot-files.ts';
 import type { EpochStart } from '../../common/base/leader-epochs.ts';
 import { producersBefore } from '../core/partition/earlier-producers.ts';
-import type { ProducerEntry } from '../core/partition/producer-state.ts';
+import type { ProducerList } from '../core/partition/producer-state.ts';
 import { createLocalStart, removeLocalStarts } from './files/local-start-file.ts';
+import type { WorkBudget } from '../../common/port/turn-budget.ts';
+import { evictionNoteId } from '../core/partition/producer-id-ranges.ts';
 
 /** The end of a batch, or the start of a segment. */
 interface Place {
@@ -108,7 +110,7 @@ function removeAbove({ context, snapshots }: PartitionLog, end: number): void {
 export interface LogResumption {
   readonly offset: Offset;
   readonly epochs: readonly EpochStart[];
-  readonly producers: readonly ProducerEntry[];
+  readonly producers: ProducerList;
 }
 
 /** Continues a restarted log after the records in the bucket. It keeps its log start offset. Throws DiskError. */
@@ -135,7 +137,11 @@ export function restartLog(log: PartitionLog, offset: Offset): string[] {
  * Rebuilds the producer state of a truncated log. No batches may be placed until the promise resolves. `emptyAt` is an offset at which
  * the log is known to have had no producers; undefined if there is none. Throws DiskError, and rejects with DiskError and CorruptLogError.
  */
-export function rebuildProducers(log: PartitionLog, emptyAt: number | undefined): Promise<void> {
+export function rebuildProducers(
+  log: PartitionLog,
+  emptyAt: number | undefined,
+  budget?: WorkBudget,
+): Promise<void> {
   const { producers, context, logEndOffset } = log;
   const range = { first: log.segments[0]!.baseOffset, limit: logEndOffset };
   // The state of batches that a recovery has found deleted may have no file yet.
@@ -147,9 +153,17 @@ export function rebuildProducers(log: PartitionLog, emptyAt: number | undefined)
   const from = snapshot?.offset ?? 0;
   const earlier = snapshot === undefined ? producersBefore(producers.entries(), range.first) : [];
   // An entry without batches may come from a marker that was just removed.
-  const dropped = earlier.filter(({ batches }) => log.hasRemoteRecords || batches.length > 0);
-  producers.restore(snapshot?.entries ?? dropped);
-  return continueProducers(log, from);
+  const dropped = Iterator.from(earlier).filter(
+    ({ producerId, batches }) => log.hasRemoteRecords || producerId === evictionNoteId || batches.length > 0,
+  );
+  const steps = producers.restoreInSteps(snapshot?.entries ?? dropped);
+  const proceed = (): Promise<void> => {
+    while (steps.next().done !== true)
+      if (budget?.isSpent() === true)
+        return budget.nextSlice().then(() => (log.closed ? undefined : proceed()));
+    return continueProducers(log, from);
+  };
+  return proceed();
 }
 
 /** Applies the batches from offset `from` on to the producer state. Rejects with DiskError and CorruptLogError. */
@@ -158,10 +172,11 @@ export async function continueProducers(log: PartitionLog, from: number): Promis
   for (const segment of log.segments.slice(log.segmentIndexFor(from))) {
     if (segment.baseOffset > from) log.snapshots.noteScanned(segment.baseOffset, producers);
     if (segment.size === 0 || segment.removed) continue;
-    for await (const { bytes, start } of batchesFrom(log, segment, from))
+    for await (const { bytes, start } of batchesFrom(log, segment, from)) {
       if (batchBaseOffset(bytes, start) >= from) applyToProducers(producers, bytes, start);
+      producers.keep();
+    }
   }
-  producers.keep();
   // Retention may have rolled the log meanwhile, and noted half of the state.
   if (log.active.size === 0) log.snapshots.note(log.active.baseOffset, producers);
 }

@@ -33,9 +33,10 @@ export function transactionsPart(
   const { ports, brokerId, metadata, controller, config, image, cluster } = context;
   const producerIds = new ProducerIdAllocator({ metadata, controller, brokerId });
   const markers = new TransactionMarkers({ ...ports, replicas, groups, image: context.image });
+  const tasks = context.tasks.child('transactions');
   const transactions = new Transactions({
     ...ports,
-    tasks: context.tasks.child('transactions'),
+    tasks,
     nodeTasks: cluster.tasks,
     brokerId,
     metadata,
@@ -57,7 +58,7 @@ export function transactionsPart(
       addPartitionsToTxnRoute(dependencies),
       describeTransactionsRoute(dependencies),
       endTxnRoute(dependencies),
-      initProducerIdRoute(dependencies),
+      initProducerIdRoute({ ...dependencies, producerBudget: ports.budgets.producers, tasks }),
       listTransactionsRoute(dependencies),
       writeTxnMarkersRoute(markers),
     ],

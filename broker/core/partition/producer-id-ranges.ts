@@ -29,3 +29,6 @@ export const unforwardedProducerId = (id: number): number => id - forwardedLaneS
 
 export const isForwardedProducerId = (id: number): boolean =>
   isForwardableProducerId(unforwardedProducerId(id));
+
+/** No batch has this id. Its entry stores `ProducerState.evictedUpTo` as its timestamp, so snapshots need no new format. */
+export const evictionNoteId = -2;

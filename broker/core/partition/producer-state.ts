@@ -28,13 +28,21 @@
 
 import type { Offset } from '../../../common/base/brand.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
-import { isForwardedProducerId, resetProducerId, unforwardedProducerId } from './producer-id-ranges.ts';
+import {
+  evictionNoteId,
+  isForwardedProducerId,
+  resetProducerId,
+  unforwardedProducerId,
+} from './producer-id-ranges.ts';
 import {
   epochPerTransactionVersion,
   type TransactionMarker,
 } from '../../../common/protocol/transaction-marker.ts';
 import { isResetMarker, type LogReset } from './reset-marker.ts';
 import { UnstableTransactions } from './unstable-transactions.ts';
+import type { KeptBatch, ProducerEntry, ProducerList } from './producer-entry.ts';
+import { ProducerTable } from './producer-table.ts';
+import { evictionNote, hasSorted, type KnownProducers, oldestProducers } from './producer-eviction.ts';
 
 export const producerBatchesKept = 5;
 /** Enough for two changes of the leader within the timeout of a request. */
@@ -44,26 +52,15 @@ const sequenceMax = 0x7fffffff;
 /** A batch of an earlier leader epoch is forgotten after this many offsets, before its sequences are used again. */
 const earlierOffsetsMax = 2 ** 30;
 
-export interface KeptBatch {
-  readonly baseSequence: number;
-  readonly lastSequence: number;
-  readonly baseOffset: Offset;
-  readonly lastOffset: Offset;
-  readonly timestamp: number;
-}
+/** No retry is expected after this time. It is twice the default delivery timeout of librdkafka, and five times that of Java. */
+export const retryWindowMs = 600_000;
+/** A log with at most this many producers has no leak, so it loses none of them for lack of memory. */
+export const fewProducers = 64;
+/** Packing gains little in a log with at most this many producers. */
+export const unpackedMax = 16;
+const entriesPerStep = 256;
 
-/** Immutable, so that a rollback can restore the former value. */
-export interface ProducerEntry {
-  readonly producerId: number;
-  readonly producerEpoch: number;
-  readonly coordinatorEpoch: number;
-  /** Oldest first, at most `producerBatchesMax`. */
-  readonly batches: readonly KeptBatch[];
-  /** First offset of the open transaction, or -1. */
-  readonly currentTxnFirstOffset: number;
-  /** Timestamp of the last batch or marker, set by the producer. */
-  readonly lastTimestamp: number;
-}
+export type { KeptBatch, ProducerEntry, ProducerList };
 
 /** Fields of a batch header that the sequence check needs. */
 export interface ProducerBatch {
@@ -118,37 +115,54 @@ export function resetIn(entry: ProducerEntry | undefined): LogReset | undefined 
 }
 
 export class ProducerState {
-  readonly #entries = new Map<number, ProducerEntry>();
+  #entries = new ProducerTable();
   /** Former values of the producers that changed since the last `keep`. */
   readonly #undo = new Map<number, ProducerEntry | undefined>();
-  /**
-   * Wall-clock time when `expire` first saw each entry. Timestamps of producers are not reliable: any value is possible, and some
-   * clients send none.
-   */
-  readonly idleSince: WeakMap<ProducerEntry, number> = new WeakMap();
   readonly transactions: UnstableTransactions = new UnstableTransactions();
   /** Of the last batch. Snapshots do not have it, so all their batches count as those of an earlier epoch. */
   #leaderEpoch: number | undefined;
   #leaderEpochStart = 0;
   /** The log may have batches of producers that this state lacks. */
   mayHaveExpired = false;
+  /** An unknown producer up to this id may have been evicted within `retryWindowMs`. A leader must not append its batch. */
+  evictedUpTo = -1;
+  /** The memory of the entries, as last reported to `onResized`. */
+  bytes = 0;
+  onResized: ((addedBytes: number) => void) | undefined;
 
   /** True also after all producers have expired: a truncation can open one of their transactions again. */
   get isInUse(): boolean {
-    return this.#entries.size > 0 || this.mayHaveExpired;
+    return this.#entries.length > 0 || this.mayHaveExpired;
   }
 
   get size(): number {
-    return this.#entries.size;
+    return this.#entries.length;
   }
 
-  entries(): IterableIterator<ProducerEntry> {
-    return this.#entries.values();
+  /** The present entries. Later changes do not affect the list, and it shares their memory. */
+  list(): ProducerList {
+    return this.#entries.copy();
   }
 
-  /** Like `entries`, without the entry of the reset marker. */
+  entries(): IteratorObject<ProducerEntry> {
+    return Iterator.from(this.list());
+  }
+
+  /** The entries that belong to producers. */
   active(): ProducerEntry[] {
-    return [...this.#entries.values()].filter(({ producerId }) => producerId !== resetProducerId);
+    return [...this.#entries].filter(({ producerId }) => producerId >= 0 && producerId !== resetProducerId);
+  }
+
+  /**
+   * Wall-clock time when `expire` first saw the last write. Timestamps of producers are not reliable: any value is possible, and some
+   * clients send none.
+   */
+  idleSince(producerId: number): number | undefined {
+    return this.#entries.idleSince(producerId);
+  }
+
+  setIdleSince(producerId: number, since: number): void {
+    this.#entries.setIdleSince(producerId, since);
   }
 
   get(producerId: number): ProducerEntry | undefined {
@@ -182,7 +196,7 @@ export class ProducerState {
   #set(producerId: number, next: ProducerEntry | undefined): void {
     if (!this.#undo.has(producerId)) this.#undo.set(producerId, this.#entries.get(producerId));
     if (next === undefined) this.#entries.delete(producerId);
-    else this.#entries.set(producerId, next);
+    else this.#entries.set(next);
   }
 
   /** Call it before `apply`, with the leader epoch and the base offset of the batch. */
@@ -255,13 +269,15 @@ export class ProducerState {
 
   #applyReset(marker: TransactionMarker, offset: Offset, timestamp: number): void {
     // A copied marker may follow an open transaction, if the other cluster has compacted its abort marker. Our own reset aborts it later.
-    const ended = [...this.#entries.values()].filter((entry) => entry.currentTxnFirstOffset < 0);
+    const ended = [...this.#entries].filter((entry) => entry.currentTxnFirstOffset < 0);
     for (const { producerId } of ended) this.#set(producerId, undefined);
     for (const entry of ended) {
       const producerId = unforwardedProducerId(entry.producerId);
-      if (isForwardedProducerId(entry.producerId) && !this.#entries.has(producerId))
+      if (isForwardedProducerId(entry.producerId) && this.get(producerId) === undefined)
         this.#set(producerId, { ...entry, producerId });
     }
+    // The evicted producers were those of the other cluster.
+    this.evictedUpTo = -1;
     const aborts = Math.max(0, marker.producerEpoch);
     const baseOffset = (offset - aborts) as Offset;
     this.#set(resetProducerId, {
@@ -275,10 +291,22 @@ export class ProducerState {
   }
 
   /** Replaces everything by the entries of a snapshot. */
-  restore(entries: readonly ProducerEntry[]): void {
+  restore(entries: Iterable<ProducerEntry>): void {
+    Array.from(this.restoreInSteps(entries));
+  }
+
+  /** Yields where the work may pause. */
+  *restoreInSteps(entries: Iterable<ProducerEntry>): Generator<void> {
     this.clear();
-    for (const entry of entries) this.#entries.set(entry.producerId, entry);
-    const open = entries.filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0);
+    const open: ProducerEntry[] = [];
+    let count = 0;
+    for (const entry of entries) {
+      if (entry.producerId === evictionNoteId) this.#noteEviction(entry.lastTimestamp, entry.producerEpoch);
+      else this.#entries.set(entry);
+      if (entry.currentTxnFirstOffset >= 0) open.push(entry);
+      this.#reportSize();
+      if (++count % entriesPerStep === 0) yield;
+    }
     this.transactions.restore(
       open.map(({ producerId, currentTxnFirstOffset }) => [producerId, currentTxnFirstOffset]),
     );
@@ -288,34 +316,82 @@ export class ProducerState {
    * Returns the entries as they were after the first batches since the last `keep`. `replay` applies those batches again, to a state that
    * has only the changed producers.
    */
-  entriesAfter(replay: (changed: ProducerState) => void): ProducerEntry[] {
+  entriesAfter(replay: (changed: ProducerState) => void): ProducerList {
     const changed = new ProducerState();
     changed.restore([...this.#undo.values()].filter((former) => former !== undefined));
     changed.#leaderEpoch = this.#leaderEpoch;
     changed.#leaderEpochStart = this.#leaderEpochStart;
     replay(changed);
-    return [...this.#entries.values()]
-      .filter(({ producerId }) => !this.#undo.has(producerId))
-      .concat([...changed.entries()].filter(({ producerId }) => this.#undo.has(producerId)));
+    const entries = this.#entries.copy();
+    for (const producerId of this.#undo.keys()) entries.delete(producerId);
+    for (const entry of changed.#entries) if (this.#undo.has(entry.producerId)) entries.set(entry);
+    return entries;
   }
 
-  /** Removes the producers that are not in `ids` and have no open transaction. */
-  retainOnly(ids: ReadonlySet<number>): void {
-    for (const { producerId, currentTxnFirstOffset } of this.#entries.values())
-      if (currentTxnFirstOffset < 0 && !ids.has(producerId)) this.#entries.delete(producerId);
+  known(): KnownProducers {
+    const ids = new Float64Array(this.size);
+    let count = 0;
+    for (const { producerId } of this.#entries) ids[count++] = producerId;
+    return { sortedIds: ids.sort(), evictedUpTo: this.evictedUpTo };
+  }
+
+  /** Removes the other producers, unless they have an open transaction. */
+  retainOnly({ sortedIds, evictedUpTo }: KnownProducers): void {
+    for (const { producerId, currentTxnFirstOffset } of this.list())
+      if (producerId >= 0 && currentTxnFirstOffset < 0 && !hasSorted(sortedIds, producerId))
+        this.#entries.delete(producerId);
+    if (evictedUpTo >= 0) this.#noteEviction(evictedUpTo);
+    this.#reportSize();
   }
 
   /** Makes the changes so far permanent. */
   keep(): void {
     if (this.#undo.size > 0) this.#undo.clear();
+    this.#reportSize();
+  }
+
+  #reportSize(): void {
+    const addedBytes = this.#entries.bytes - this.bytes;
+    if (addedBytes === 0) return;
+    this.bytes += addedBytes;
+    this.onResized?.(addedBytes);
+  }
+
+  /** Makes all entries small. The next batch of a producer makes it an object again. */
+  pack(): void {
+    this.#entries.pack();
+    this.#reportSize();
+  }
+
+  /** Removes about a quarter of the producers, those with the oldest batches, and returns their number. */
+  evictOldest(): number {
+    let count = 0;
+    let highestId = -1;
+    for (const entry of oldestProducers(this.list())) {
+      if (this.#undo.has(entry.producerId)) continue;
+      this.#entries.delete(entry.producerId);
+      highestId = Math.max(highestId, entry.producerId);
+      count++;
+    }
+    if (count === 0) return 0;
+    this.mayHaveExpired = true;
+    this.#noteEviction(highestId);
+    this.#reportSize();
+    return count;
+  }
+
+  #noteEviction(highestId: number, storedEpoch = 0): void {
+    this.evictedUpTo = Math.max(this.evictedUpTo, highestId);
+    this.#entries.set(evictionNote(this.get(evictionNoteId), this.evictedUpTo, storedEpoch));
   }
 
   /** Reverts every change since the last `keep`, when the log ended at `end`. */
   rollback(end: Offset): void {
     for (const [producerId, former] of this.#undo)
       if (former === undefined) this.#entries.delete(producerId);
-      else this.#entries.set(producerId, former);
+      else this.#entries.set(former);
     this.#undo.clear();
+    this.evictedUpTo = this.get(evictionNoteId)?.lastTimestamp ?? -1;
     this.transactions.truncate(end);
   }
 
@@ -325,21 +401,28 @@ export class ProducerState {
    */
   expire(now: number, idleMs: number, among: Iterable<ProducerEntry> = this.entries()): number {
     let expired = 0;
-    for (const entry of among) {
-      if (entry.producerId === resetProducerId || entry !== this.#entries.get(entry.producerId)) continue;
-      const since = this.idleSince.get(entry);
-      if (since === undefined) this.idleSince.set(entry, now);
-      if (entry.currentTxnFirstOffset >= 0 || now - (since ?? now) < idleMs) continue;
-      this.#entries.delete(entry.producerId);
+    for (const { producerId } of among) {
+      if (producerId === resetProducerId) continue;
+      const since = this.idleSince(producerId);
+      if (since === undefined) this.setIdleSince(producerId, now);
+      if (now - (since ?? now) < idleMs) continue;
+      // The producer may have written since `among` was listed.
+      const entry = this.get(producerId);
+      if (entry === undefined || entry.currentTxnFirstOffset >= 0) continue;
+      this.#entries.delete(producerId);
+      if (producerId === evictionNoteId) this.evictedUpTo = -1;
       this.mayHaveExpired = true;
       expired++;
     }
+    this.#reportSize();
     return expired;
   }
 
   clear(): void {
     this.#leaderEpoch = undefined;
-    this.#entries.clear();
+    this.#entries = new ProducerTable();
+    this.evictedUpTo = -1;
+    this.#reportSize();
     this.#undo.clear();
     this.transactions.clear();
   }

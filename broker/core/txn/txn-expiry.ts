@@ -23,17 +23,19 @@ export function decideExpiry(view: TxnView, _: undefined, now: WallMs): TxnDecis
 
 export interface RemoveUnusedCommand {
   readonly transactionalIds: readonly string[];
+  /** Replaces `transactional.id.expiration.ms`. */
+  readonly unusedMs?: number;
 }
 
 export function decideRemoveUnused(
   view: TxnView,
-  { transactionalIds }: RemoveUnusedCommand,
+  { transactionalIds, unusedMs = view.config.transactionalIdExpirationMs }: RemoveUnusedCommand,
   now: WallMs,
 ): TxnDecision<void> {
   const unused = transactionalIds.filter((transactionalId) => {
     const known = view.transactions.get(transactionalId);
     if (known === undefined || isOpen(known)) return false;
-    return now - known.lastUpdateMs >= view.config.transactionalIdExpirationMs;
+    return now - known.lastUpdateMs >= unusedMs;
   });
   return {
     records: unused.map((transactionalId) => ({ transactionalId, transaction: null })),

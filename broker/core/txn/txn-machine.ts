@@ -36,6 +36,7 @@ import {
   type TxnDecision,
   type TxnView,
 } from './txn-view.ts';
+import { openTransactionBytes, transactionalIdBytes } from './transaction-memory.ts';
 
 export interface MarkersWrittenCommand extends Producer {
   readonly transactionalId: string;
@@ -117,6 +118,9 @@ export class TxnMachine implements ReplicatedMachine<TxnCommands, TransactionRec
   readonly #transactions = new Map<string, Transaction>();
   readonly #deadlines = new Deadlines();
   readonly #view: TxnView;
+  /** The estimated memory of the ids, and the additional memory of their open transactions. */
+  idBytes = 0;
+  openBytes = 0;
 
   constructor(config: TxnConfig) {
     this.#view = { config, transactions: this.#transactions, deadlines: this.#deadlines };
@@ -139,6 +143,9 @@ export class TxnMachine implements ReplicatedMachine<TxnCommands, TransactionRec
       'a transaction is stored under its own id',
     );
     const before = this.#transactions.get(transactionalId);
+    if (before === undefined) this.idBytes += transactionalIdBytes(transactionalId);
+    if (transaction === null) this.idBytes -= transactionalIdBytes(transactionalId);
+    this.openBytes += openTransactionBytes(transaction) - openTransactionBytes(before);
     if (transaction === null) this.#transactions.delete(transactionalId);
     else this.#transactions.set(transactionalId, transaction);
     if (transaction?.state !== 'Ongoing') return this.#deadlines.set(transactionalId, timeout, undefined);

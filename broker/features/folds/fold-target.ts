@@ -98,9 +98,11 @@ export class FoldTarget {
     await waitBriefly(context, () => leader.hasEnded || isFinal());
     if (!isFinal()) return refusal;
     const start = laneStart(foldId, closed);
-    const lane = [...log.producers.entries()]
+    const lane = log.producers
+      .entries()
       .filter(({ producerId }) => producerId >= start && producerId < start + laneSize)
-      .map((entry) => ({ ...entry, producerId: entry.producerId - start }));
+      .map((entry) => ({ ...entry, producerId: entry.producerId - start }))
+      .toArray();
     return returnProducersResponse({ handover: encodeHandover(lane) });
   }
 }

@@ -46,6 +46,10 @@ import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { MarkerSender } from './marker-sender.ts';
 import { listedTransactions } from './transaction-listing.ts';
 import { TxnShard } from './txn-shard.ts';
+import { TransactionBudget } from './transaction-budget.ts';
+import type { Budgets } from '../../budget/budgets.ts';
+import { type ClientKey, unknownClient } from '../../budget/client-key.ts';
+import { slowedMs } from '../../budget/recent-holders.ts';
 
 export interface TransactionCoordinatorOptions {
   readonly brokerId: BrokerId;
@@ -59,6 +63,7 @@ export interface TransactionCoordinatorOptions {
   /** Undefined on the only broker of a cluster. */
   readonly peers: BrokerPeers | undefined;
   readonly config: () => BrokerConfig;
+  readonly budgets: Budgets;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly tasks: Tasks;
@@ -85,6 +90,7 @@ export class TransactionCoordinator {
   readonly #options: TransactionCoordinatorOptions;
   readonly #time: DeadlineClock;
   readonly #markers: MarkerSender;
+  readonly #budget: TransactionBudget;
   readonly #shards: CoordinatorShards<TxnShard>;
 
   constructor(options: TransactionCoordinatorOptions) {
@@ -96,6 +102,7 @@ export class TransactionCoordinator {
       image: () => metadata.image(),
       write: (to, request) => this.#writeMarkers(to, request),
     });
+    this.#budget = new TransactionBudget({ ...options, shards: () => this.shards() });
     const { transactionMaxTimeoutMs, transactionalIdExpirationMs } = current();
     const dependencies = {
       ...options,
@@ -103,6 +110,7 @@ export class TransactionCoordinator {
       scheduleFlush: () => replicas.scheduleFlush(),
       time: this.#time,
       markers: this.#markers,
+      memory: this.#budget,
       config: {
         transactionMaxTimeoutMs,
         transactionalIdExpirationMs,
@@ -118,6 +126,7 @@ export class TransactionCoordinator {
       sweepIntervalMs: () => current().transactionRemoveExpiredTransactionCleanupIntervalMs,
     });
     this.#shards.start();
+    this.#budget.onLeaders();
   }
 
   #writeMarkers(to: BrokerId, request: WriteTxnMarkersRequest): Promise<WriteTxnMarkersResponse> {
@@ -129,24 +138,40 @@ export class TransactionCoordinator {
   /** Call it after `ReplicaManager` has applied the same delta. */
   onMetadata(delta: MetadataDelta): void {
     this.#shards.onMetadata(delta);
+    this.#budget.onLeaders();
     this.#markers.onNewLeaders();
   }
 
   reconcile(): void {
     this.#shards.reconcile();
+    this.#budget.onLeaders();
   }
 
   initProducer(
     transactionalId: string,
     timeoutMs: number,
     current: Producer | undefined,
+    client: ClientKey,
   ): Promise<ProducerResponse | CoordinatorRefusal> {
     return this.#ask(transactionalId, async (shard) => {
       const known = shard.machine?.transaction(transactionalId);
       const isNeeded = known === undefined ? shard.state === 'active' : isExhausted(known);
+      const isNew = isNeeded && known === undefined;
+      if (isNew && this.#budget.admitId(transactionalId, client) === 'slow') {
+        this.#options.budgets.transactions.note('slowed', client);
+        await this.#options.tasks.sleep(slowedMs);
+      }
+      if (isNew && this.#budget.admitId(transactionalId, client) === 'refuse') return this.#refuse(client);
       const freshProducerId = await this.#freshProducerId(isNeeded);
+      if (isNew) this.#budget.onAdmitted(transactionalId, client);
       return shard.ask('initProducer', { transactionalId, timeoutMs, current, freshProducerId });
     });
+  }
+
+  /** Clients retry after this code, without a search for another coordinator. */
+  #refuse(client: ClientKey): CoordinatorRefusal {
+    this.#options.budgets.transactions.note('refused', client);
+    return new CoordinatorRefusal(errorCode.COORDINATOR_LOAD_IN_PROGRESS);
   }
 
   end(
@@ -167,7 +192,13 @@ export class TransactionCoordinator {
   }
 
   addPartitions(command: PartitionsCommand): Promise<ErrorCode | CoordinatorRefusal> {
-    return this.#ask(command.transactionalId, (shard) => shard.ask('addPartitions', command));
+    return this.#ask(command.transactionalId, (shard) => {
+      const known = shard.machine?.transaction(command.transactionalId);
+      const hasRoom = known === undefined || this.#budget.mayAddPartitions(known.state === 'Ongoing');
+      if (hasRoom || hasAll(known.partitions, command.topics)) return shard.ask('addPartitions', command);
+      // The request may come from the leader of a partition.
+      return Promise.resolve(this.#refuse(unknownClient));
+    });
   }
 
   /** Returns the partitions of the transaction. */

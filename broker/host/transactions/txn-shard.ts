@@ -27,8 +27,18 @@ import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import type { AckWaiter } from '../replication/ack-queue.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { MarkerSender } from './marker-sender.ts';
+import { commonPatterns, patternOf } from '../../core/txn/transaction-memory.ts';
+import { batchBytes } from '../../../common/protocol/record-batch.ts';
+
+export interface ShardMemory {
+  /** `addedBytes` includes `addedOpenBytes`. Both may be negative. */
+  onResized(addedBytes: number, addedOpenBytes: number): void;
+  /** Throws if a load must end for lack of memory. */
+  checkLoad(expectedShardBytes: () => number): void;
+}
 
 export interface TxnShardDependencies extends ShardDependencies {
+  readonly memory?: ShardMemory;
   readonly config: TxnConfig;
   readonly markers: Pick<MarkerSender, 'send'>;
 }
@@ -37,6 +47,8 @@ export interface TxnShardDependencies extends ShardDependencies {
 const commitTimeoutMs = 5_000;
 /** Number of ids that a sweep checks at a time. */
 const idsPerPortion = 1_000;
+/** A producer whose id has expired must start again, so this is much longer than a delivery timeout. */
+const leakedAfterMs = 3_600_000;
 
 export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, TransactionRecord> {
   /** No producer has an empty transactional id. */
@@ -48,6 +60,8 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
   #prepared: Transaction[] = [];
   /** Requests that wait until the markers of a transaction are written. */
   readonly #waiting = new Map<string, (() => void)[]>();
+  #reportedBytes = 0;
+  #reportedOpenBytes = 0;
 
   constructor(partition: PartitionLeader, dependencies: TxnShardDependencies) {
     super(partition, dependencies, commitTimeoutMs);
@@ -68,7 +82,32 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
 
   protected override replayInto(machine: TxnMachine): BatchReplay {
     const batches = new CoordinatorBatchReader(this.#format, this.#dependencies.compression);
-    return (bytes, start) => batches.read(bytes, start, (record) => machine.apply(record));
+    let readBytes = 0;
+    const expectedBytes = (): number => (machine.idBytes * this.partition.stored.log.size) / readBytes;
+    return (bytes, start) => {
+      if (this.state === 'closed') return undefined;
+      readBytes += batchBytes(bytes, start);
+      this.#reportSize(machine);
+      this.#dependencies.memory?.checkLoad(expectedBytes);
+      return batches.read(bytes, start, (record) => machine.apply(record));
+    };
+  }
+
+  override load(): Promise<void> {
+    return super.load().then(() => this.#reportSize(this.machine));
+  }
+
+  override close(): void {
+    super.close();
+    this.#reportSize(undefined);
+  }
+
+  #reportSize(machine: TxnMachine | undefined): void {
+    const openBytes = machine?.openBytes ?? 0;
+    const bytes = (machine?.idBytes ?? 0) + openBytes;
+    this.#dependencies.memory?.onResized(bytes - this.#reportedBytes, openBytes - this.#reportedOpenBytes);
+    this.#reportedBytes = bytes;
+    this.#reportedOpenBytes = openBytes;
   }
 
   protected override onLoaded(_seconds: number, now: WallMs): void {
@@ -95,6 +134,7 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
       if (transaction !== null && isPrepared(transaction)) this.#prepared.push(transaction);
       else this.#release(record.transactionalId);
     }
+    this.#reportSize(machine);
   }
 
   protected override decide<Name extends keyof TxnCommands>(
@@ -167,9 +207,23 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
 
   /** Removes transactional ids that are not used any more, some at a time. `next` schedules the next portion. */
   sweep(next: (portion: () => void) => void): void {
-    const ids = [...(this.machine?.transactions() ?? [])].map(({ transactionalId }) => transactionalId);
-    this.inPortions(ids, idsPerPortion, next, (transactionalIds) =>
+    this.inPortions(this.#ids(), idsPerPortion, next, (transactionalIds) =>
       this.decideExpiry('removeUnused', { transactionalIds }),
     );
+  }
+
+  /** Like `sweep`, but earlier, and only for ids whose names have a very common pattern. */
+  sweepLeaked(next: (portion: () => void) => void): void {
+    const ids = this.#ids();
+    const patterns = commonPatterns(ids);
+    const unusedMs = Math.max(leakedAfterMs, this.#dependencies.config.transactionMaxTimeoutMs);
+    this.inPortions(ids, idsPerPortion, next, (portion) => {
+      const transactionalIds = portion.filter((id) => patterns.has(patternOf(id)));
+      this.decideExpiry('removeUnused', { transactionalIds, unusedMs });
+    });
+  }
+
+  #ids(): string[] {
+    return Array.from(this.machine?.transactions() ?? [], ({ transactionalId }) => transactionalId);
   }
 }

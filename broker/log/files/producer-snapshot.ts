@@ -7,14 +7,13 @@
 // An entry has only the last batch of a producer. A retry may repeat an older batch, which recovery does not scan if it is below
 // the recovery point. So the older kept batches follow. The checksum covers them too. Kafka's reader stops before them.
 //
-//   count i32 | batches, oldest first, of
+//   count i32 | batches, in the order of the entries and oldest first, of
 //   producerId i64, baseSequence i32, lastSequence i32, baseOffset i64, lastOffset i64, timestamp i64
 
 import type { Offset } from '../../../common/base/brand.ts';
-import type { KeptBatch, ProducerEntry } from '../../core/partition/producer-state.ts';
+import type { KeptBatch, ProducerEntry, ProducerList } from '../../core/partition/producer-state.ts';
 import { sequenceAdd } from '../../core/partition/producer-state.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
-import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { Reader } from '../../../common/protocol/reader.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
@@ -51,44 +50,62 @@ function writeOlderBatches(writer: Writer, { producerId, batches }: ProducerEntr
   }
 }
 
-/** Yields where the work may pause. */
-function* encodingSteps(entries: readonly ProducerEntry[], crc32c: Crc32c): Generator<void, Uint8Array> {
-  const older = entries.reduce((sum, { batches }) => sum + Math.max(0, batches.length - 1), 0);
-  const writer = new Writer(headerBytes + entryBytes * entries.length + 4 + olderBatchBytes * older);
-  function* each(write: typeof writeEntry): Generator<void> {
-    for (let index = 0; index < entries.length; index++) {
-      write(writer, entries[index]!);
-      if ((index + 1) % entriesPerStep === 0) yield;
+/** The file in pieces of some kilobytes, so that it is never in memory as a whole. Each piece has at least 4 bytes, or none. */
+export function* snapshotPieces(entries: ProducerList, checksum: number): Generator<Uint8Array> {
+  const newWriter = (): Writer =>
+    new Writer(headerBytes + entryBytes * Math.min(entries.length, entriesPerStep));
+  let writer = newWriter();
+  let older = 0;
+  function* each(write: (entry: ProducerEntry) => void): Generator<Uint8Array> {
+    let count = 0;
+    for (const entry of entries) {
+      write(entry);
+      if (++count % entriesPerStep !== 0) continue;
+      yield writer.toBytes();
+      writer = newWriter();
     }
   }
   writer.int16(snapshotVersion);
-  writer.uint32(0);
+  writer.uint32(checksum);
   writer.int32(entries.length);
-  yield* each(writeEntry);
+  yield* each((entry) => {
+    writeEntry(writer, entry);
+    older += Math.max(0, entry.batches.length - 1);
+  });
   if (older > 0) {
     writer.int32(older);
-    yield* each(writeOlderBatches);
+    yield* each((entry) => writeOlderBatches(writer, entry));
   }
+  yield writer.toBytes();
+}
+
+export function encodeProducerSnapshot(entries: ProducerList, crc32c: Crc32c): Uint8Array {
+  const writer = new Writer(headerBytes);
+  for (const piece of snapshotPieces(entries, 0)) writer.raw(piece);
   const bytes = writer.toBytes();
   new DataView(bytes.buffer, bytes.byteOffset).setUint32(2, crc32c(bytes, crcEnd, bytes.length));
   return bytes;
 }
 
-export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>, crc32c: Crc32c): Uint8Array {
-  const steps = encodingSteps([...entries], crc32c);
-  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
-}
-
-export async function encodeSnapshotInSlices(
-  entries: readonly ProducerEntry[],
+export async function snapshotChecksum(
+  entries: ProducerList,
   crc32c: Crc32c,
   budget: WorkBudget,
-): Promise<Uint8Array> {
-  const steps = encodingSteps(entries, crc32c);
-  for (let step = steps.next(); ; step = steps.next()) {
-    if (step.done === true) return step.value;
+): Promise<number> {
+  let checksum: number | undefined;
+  for (const piece of snapshotPieces(entries, 0)) {
+    if (checksum === undefined) {
+      checksum = crc32c(piece, crcEnd, piece.length);
+      continue;
+    }
     if (budget.isSpent()) await budget.nextSlice();
+    if (piece.length === 0) continue;
+    // A CRC continues an earlier one if that is added, by XOR, to its first four bytes.
+    const view: DataView = new DataView(piece.buffer, piece.byteOffset);
+    view.setInt32(0, view.getInt32(0, true) ^ checksum, true);
+    checksum = crc32c(piece, 0, piece.length);
   }
+  return checksum!;
 }
 
 /** Returns undefined if the bytes are damaged or have another version. It does not decode the entries. */
@@ -99,30 +116,25 @@ export function verifiedChecksum(bytes: Uint8Array, crc32c: Crc32c): number | un
   return view.getInt16(0) === snapshotVersion && view.getUint32(2) === checksum ? checksum : undefined;
 }
 
-/** Adds the older batches to the entries, if the snapshot has any. */
-function withOlderBatches(reader: Reader, entries: readonly ProducerEntry[]): ProducerEntry[] {
-  const older = new Map<number, KeptBatch[]>();
-  const count = reader.remaining === 0 ? 0 : reader.arrayLength();
-  for (let left = count; left > 0; left--) {
-    const producerId = reader.int64();
-    const batch = {
-      baseSequence: reader.int32(),
-      lastSequence: reader.int32(),
-      baseOffset: reader.int64() as Offset,
-      lastOffset: reader.int64() as Offset,
-      timestamp: reader.int64(),
-    };
-    const own = older.get(producerId);
-    if (own === undefined) older.set(producerId, [batch]);
-    else own.push(batch);
-  }
-  return entries.map((entry) => ({
-    ...entry,
-    batches: [...(older.get(entry.producerId) ?? []), ...entry.batches],
-  }));
+/** Returns a function that takes the older batches of the next entry. */
+function olderBatches(reader: Reader): (producerId: number) => KeptBatch[] {
+  const readId = (): number | undefined => (reader.remaining > 0 ? reader.int64() : undefined);
+  let nextId = readId();
+  return (producerId) => {
+    const batches: KeptBatch[] = [];
+    for (; nextId === producerId; nextId = readId())
+      batches.push({
+        baseSequence: reader.int32(),
+        lastSequence: reader.int32(),
+        baseOffset: reader.int64() as Offset,
+        lastOffset: reader.int64() as Offset,
+        timestamp: reader.int64(),
+      });
+    return batches;
+  };
 }
 
-function readEntry(reader: Reader): ProducerEntry {
+function readEntry(reader: Reader, takeOlder: (producerId: number) => KeptBatch[]): ProducerEntry {
   const producerId = reader.int64();
   const producerEpoch = reader.int16();
   const lastSequence = reader.int32();
@@ -143,7 +155,7 @@ function readEntry(reader: Reader): ProducerEntry {
     producerId,
     producerEpoch,
     coordinatorEpoch,
-    batches: lastSequence < 0 ? [] : [batch],
+    batches: takeOlder(producerId).concat(lastSequence < 0 ? [] : [batch]),
     currentTxnFirstOffset,
     lastTimestamp: timestamp,
   };
@@ -151,19 +163,23 @@ function readEntry(reader: Reader): ProducerEntry {
 
 /**
  * Returns undefined when the bytes are damaged or have another version. The caller then uses an older snapshot or scans the log.
+ * The list reads its entries from `bytes`, which must not change.
  */
-export function decodeProducerSnapshot(bytes: Uint8Array, crc32c: Crc32c): ProducerEntry[] | undefined {
-  try {
-    // The number of producers is unlimited: the limit for requests does not apply to our own files.
-    const reader = new Reader(bytes, 0, bytes.length, Number.POSITIVE_INFINITY);
-    if (reader.int16() !== snapshotVersion) return undefined;
-    if (reader.uint32() !== crc32c(bytes, crcEnd, bytes.length)) return undefined;
-    const entries: ProducerEntry[] = [];
-    for (let left = reader.arrayLength(); left > 0; left--) entries.push(readEntry(reader));
-    const whole = withOlderBatches(reader, entries);
-    return reader.remaining === 0 ? whole : undefined;
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined;
-    throw error;
-  }
+export function decodeProducerSnapshot(bytes: Uint8Array, crc32c: Crc32c): ProducerList | undefined {
+  if (verifiedChecksum(bytes, crc32c) === undefined) return undefined;
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  const length = view.getUint32(crcEnd);
+  const entriesEnd = headerBytes + entryBytes * length;
+  const hasOlder = bytes.length >= entriesEnd + 4;
+  const olderStart = hasOlder ? entriesEnd + 4 : entriesEnd;
+  const olderCount = hasOlder ? view.getUint32(entriesEnd) : 0;
+  if (bytes.length !== olderStart + olderBatchBytes * olderCount) return undefined;
+  return {
+    length,
+    *[Symbol.iterator]() {
+      const reader = new Reader(bytes, headerBytes, entriesEnd);
+      const takeOlder = olderBatches(new Reader(bytes, olderStart, bytes.length));
+      while (reader.remaining > 0) yield readEntry(reader, takeOlder);
+    },
+  };
 }

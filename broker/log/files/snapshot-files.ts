@@ -1,9 +1,10 @@
 // The producer snapshots in the folder of a partition: `<offset>.snapshot` has the state before that offset.
 
-import type { ProducerEntry } from '../../core/partition/producer-state.ts';
+import type { ProducerList } from '../../core/partition/producer-state.ts';
 import { readFileIfAny } from './atomic-file.ts';
-import { decodeProducerSnapshot, verifiedChecksum } from './producer-snapshot.ts';
+import { decodeProducerSnapshot, snapshotPieces, verifiedChecksum } from './producer-snapshot.ts';
 import { segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 
 export const snapshotPath = (directory: string, offset: number): string =>
   `${directory}/${segmentName(offset)}.snapshot`;
@@ -18,7 +19,7 @@ export const fileNames = ({ disk, directory }: SegmentContext): readonly string[
 export function readSnapshot(
   { disk, directory, crc32c }: SegmentContext,
   offset: number,
-): ProducerEntry[] | undefined {
+): ProducerList | undefined {
   const bytes = readFileIfAny(disk, snapshotPath(directory, offset));
   return bytes && decodeProducerSnapshot(bytes, crc32c);
 }
@@ -31,7 +32,7 @@ export function newestSnapshot(
   context: SegmentContext,
   names: readonly string[],
   { first, limit }: { readonly first: number; readonly limit: number },
-): { readonly offset: number; readonly entries: readonly ProducerEntry[] } | undefined {
+): { readonly offset: number; readonly entries: ProducerList } | undefined {
   const offsets = snapshotOffsets(names).filter((offset) => first <= offset && offset <= limit);
   for (const offset of offsets.sort((a, b) => b - a)) {
     const entries = readSnapshot(context, offset);
@@ -61,7 +62,9 @@ export async function syncSnapshot(context: SegmentContext, offset: number): Pro
 
 export interface NewSnapshot {
   readonly offset: number;
-  readonly bytes: Uint8Array;
+  readonly entries: ProducerList;
+  readonly checksum: number;
+  readonly budget: WorkBudget;
   readonly isOutdated: () => boolean;
   /** Runs in the turn in which the file gets its name. */
   readonly onNamed: () => void;
@@ -70,12 +73,11 @@ export interface NewSnapshot {
 /** Writes and syncs a snapshot, but not its folder. A crash does not tear an older one at the same offset. Rejects with DiskError. */
 export async function storeSnapshot(
   context: SegmentContext,
-  { offset, bytes, isOutdated, onNamed }: NewSnapshot,
+  { offset, entries, checksum, budget, isOutdated, onNamed }: NewSnapshot,
 ): Promise<void> {
-  const { disk, crc32c } = context;
+  const { disk } = context;
   if (isOutdated()) return;
-  const present = checksumAt(context, offset);
-  if (present !== undefined && present === verifiedChecksum(bytes, crc32c)) {
+  if (checksumAt(context, offset) === checksum) {
     await syncSnapshot(context, offset);
     return;
   }
@@ -84,7 +86,13 @@ export async function storeSnapshot(
   if (disk.exists(path)) disk.remove(path);
   const file = disk.open(path, 'create');
   try {
-    file.writeSync([bytes], 0);
+    let position = 0;
+    for (const piece of snapshotPieces(entries, checksum)) {
+      if (position > 0 && budget.isSpent()) await budget.nextSlice();
+      if (isOutdated()) return;
+      if (piece.length > 0) file.writeSync([piece], position);
+      position += piece.length;
+    }
     await file.sync();
   } finally {
     file.close();

@@ -4,8 +4,8 @@
 
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
-import type { ProducerEntry, ProducerState } from '../../core/partition/producer-state.ts';
-import { encodeSnapshotInSlices } from '../files/producer-snapshot.ts';
+import type { ProducerList, ProducerState } from '../../core/partition/producer-state.ts';
+import { snapshotChecksum } from '../files/producer-snapshot.ts';
 import type { SnapshotPlace } from '../files/recovery-checkpoint.ts';
 import { fileNames, snapshotOffsets, snapshotPath, storeSnapshot } from '../files/snapshot-files.ts';
 import type { PendingBatch } from '../pending-batch.ts';
@@ -32,7 +32,7 @@ export interface SnapshotWrite {
 
 interface NotedState {
   readonly offset: number;
-  readonly entries: readonly ProducerEntry[];
+  readonly entries: ProducerList;
 }
 
 export class LogSnapshots {
@@ -57,7 +57,7 @@ export class LogSnapshots {
 
   /** `producers` is the state before `offset`. It replaces the notes from there on. */
   note(offset: number, producers: ProducerState): void {
-    this.#note(offset, [...producers.entries()]);
+    this.#note(offset, producers.list());
   }
 
   /** Like `note`, for a segment that a scan passes. Its snapshot only shortens a truncation, so it may get none. */
@@ -67,7 +67,7 @@ export class LogSnapshots {
     this.note(baseOffset, producers);
   }
 
-  #note(offset: number, entries: readonly ProducerEntry[]): void {
+  #note(offset: number, entries: ProducerList): void {
     this.forgetAbove(offset - 1);
     while (this.#noted.length * entries.length > notedEntriesMax) this.#noted.shift();
     this.#noted.push({ offset, entries });
@@ -92,10 +92,17 @@ export class LogSnapshots {
   /** The name is durable with the next sync of the folder. Rejects with DiskError. */
   async write(state: NotedState, { budget, isOutdated, mayUseReserve }: SnapshotWrite): Promise<void> {
     const context = this.#context;
-    const { offset } = state;
-    const bytes = await encodeSnapshotInSlices(state.entries, context.crc32c, budget);
+    const { offset, entries } = state;
+    const checksum = await snapshotChecksum(entries, context.crc32c, budget);
     const store = (): Promise<void> =>
-      storeSnapshot(context, { offset, bytes, isOutdated, onNamed: () => this.#add(offset) });
+      storeSnapshot(context, {
+        offset,
+        entries,
+        checksum,
+        budget,
+        isOutdated,
+        onNamed: () => this.#add(offset),
+      });
     // Retention and a checkpoint share the temporary file.
     while (this.#writing !== undefined) await this.#writing;
     const { promise, resolve } = Promise.withResolvers<void>();

@@ -6,7 +6,8 @@
 import { isNoSpace } from '../../../common/port/disk.ts';
 import { expiryTime, unknownTime } from '../../../common/port/clock.ts';
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
-import type { ProducerEntry } from '../../core/partition/producer-state.ts';
+import { evictionNoteId } from '../../core/partition/producer-id-ranges.ts';
+import { type ProducerEntry, retryWindowMs, unpackedMax } from '../../core/partition/producer-state.ts';
 import { readFileIfAny, writeCheckedFile } from '../files/atomic-file.ts';
 import type { LogStore } from '../log-store.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -43,62 +44,73 @@ async function loadTimes(
     const isSame = lastWriteOf(entry).every((value, index) => value === view.getFloat64(at + 8 * index));
     const since = view.getFloat64(at + timeAt);
     // A clock that was a year ahead must not keep its producers for that year.
-    if (isSame && since <= now) producers.idleSince.set(entry, since);
+    if (isSame && since <= now) producers.setIdleSince(entry.producerId, since);
   }
 }
 
 async function storeTimes(log: PartitionLog, now: number, budget: WorkBudget): Promise<void> {
   const { context, producers } = log;
-  const entries = [...producers.entries()];
+  const entries = producers.list();
   const bytes = new Uint8Array(headerBytes + rowBytes * entries.length);
   const view = new DataView(bytes.buffer);
-  for (const [row, entry] of entries.entries()) {
+  let row = 0;
+  for (const entry of entries) {
     if ((row + 1) % rowsPerStep === 0 && budget.isSpent()) await budget.nextSlice();
-    const values = [...lastWriteOf(entry), producers.idleSince.get(entry) ?? now];
+    const values = [...lastWriteOf(entry), producers.idleSince(entry.producerId) ?? now];
     for (const [index, value] of values.entries())
       view.setFloat64(headerBytes + row * rowBytes + 8 * index, value);
+    row++;
   }
   view.setFloat64(0, context.crc32c(bytes, headerBytes, bytes.length));
   if (!log.closed) writeCheckedFile(context.disk, `${context.directory}/${fileName}`, bytes);
 }
 
-/** Rejects with DiskError. */
+/** Resolves to the number of expired producers. Rejects with DiskError. */
 export async function expireProducers(
   store: LogStore,
   stored: StoredPartition,
   idleMs: number,
-): Promise<void> {
+): Promise<number> {
   const { log, idleTimesStoredAt: storedAt } = stored;
   const { producers, truncations } = log;
   const { budget, clock } = store.context;
-  if (producers.size === 0 || !log.hasFolder || expiryTime(clock) === unknownTime) return;
+  if (producers.size === 0 || !log.hasFolder || expiryTime(clock) === unknownTime) return 0;
   if (storedAt === undefined) await loadTimes(log, clock.wall(), budget);
   const now = clock.wall();
   const doubtMs = Math.max(0, now - expiryTime(clock));
   const needsStoring = (entry: ProducerEntry): boolean => {
-    const since = producers.idleSince.get(entry) ?? -Infinity;
+    const since = producers.idleSince(entry.producerId) ?? -Infinity;
     // The first pass stores all new times, because the process may not live long.
     if (storedAt === undefined) return since === now;
     return since > storedAt && now - since >= idleMs * storedIdleShare;
   };
-  const entries = [...producers.entries()];
+  if (producers.size > unpackedMax) producers.pack();
+  const { size } = producers;
+  const entries = producers.entries();
+  let expired = 0;
   let isDue = false;
-  for (let from = 0; from < entries.length; from += rowsPerStep) {
+  for (let from = 0; from < size; from += rowsPerStep) {
     if (from > 0 && budget.isSpent()) await budget.nextSlice();
-    if (log.closed || log.truncations !== truncations || store.truncator.isTruncating(stored)) return;
+    if (log.closed || log.truncations !== truncations || store.truncator.isTruncating(stored)) return expired;
     stored.idleTimesStoredAt ??= now;
-    const step = entries.slice(from, from + rowsPerStep);
-    if (producers.expire(now, idleMs + doubtMs, step) > 0) {
+    const length = Math.min(rowsPerStep, size - from);
+    const step = Array.from({ length }, () => entries.next().value as ProducerEntry);
+    const notes = step.filter(({ producerId }) => producerId === evictionNoteId);
+    const count =
+      producers.expire(now, idleMs + doubtMs, step) + producers.expire(now, retryWindowMs + doubtMs, notes);
+    expired += count;
+    if (count > 0) {
       log.snapshots.current = undefined;
       stored.checkpointDue = true;
     }
     isDue ||= step.some(needsStoring);
   }
-  if (!isDue || store.state !== 'online') return;
+  if (!isDue || store.state !== 'online') return expired;
   try {
     await storeTimes(log, clock.wall(), budget);
     if (log.truncations === truncations) stored.idleTimesStoredAt = now;
   } catch (error) {
     if (!isNoSpace(error)) throw error;
   }
+  return expired;
 }

@@ -71,7 +71,7 @@ export async function removeSnapshotsInTransactions(
   for (const offset of snapshots.offsets.filter((at) => at < end)) {
     if (budget.isSpent()) await budget.nextSlice();
     if (log.closed || log.truncations !== truncations) return;
-    const entries = readSnapshot(context, offset) ?? [];
+    const entries = Iterator.from(readSnapshot(context, offset) ?? []);
     if (entries.every(({ currentTxnFirstOffset }) => currentTxnFirstOffset < 0)) continue;
     snapshots.remove(offset);
     hasRemoved = true;

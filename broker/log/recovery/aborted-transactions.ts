@@ -8,7 +8,7 @@ import { applyToProducers } from '../../core/partition/batch-producers.ts';
 import { ProducerState } from '../../core/partition/producer-state.ts';
 import { type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
-import { batchBaseOffset, batchLastOffset } from '../../../common/protocol/record-batch.ts';
+import { batchBaseOffset, batchLastOffset, batchProducerId } from '../../../common/protocol/record-batch.ts';
 import { readSnapshot } from '../files/snapshot-files.ts';
 import { damagedChecksum } from '../segment/transaction-index.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
@@ -110,7 +110,9 @@ function scanStart(
     // A snapshot after `end` may describe lost batches.
     const entries = removed || baseOffset > end ? undefined : readSnapshot(context, baseOffset);
     if (entries === undefined) continue;
-    producers.restore(entries);
+    producers.restore(
+      Iterator.from(entries).filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0),
+    );
     return { start, producers };
   }
   return { start: 0, producers };
@@ -139,7 +141,6 @@ export async function rebuildAborted(
       if (!(error instanceof CorruptLogError && hasChanged())) throw error;
     }
     if (hasChanged()) return;
-    producers.keep();
     if (!transactions.isDamaged) continue;
     transactions.replace(scan.found);
     await transactions.sync().catch((error: unknown) => {
@@ -155,6 +156,13 @@ interface ListScan {
   readonly found: AbortedTxn[];
   position: number;
   nextOffset: number;
+}
+
+/** The scan needs only the open transactions, and a segment may have millions of producers. */
+function forgetUnlessOpen(producers: ProducerState, producerId: number): void {
+  const entry = producers.get(producerId);
+  producers.keep();
+  if (entry !== undefined) producers.expire(0, 0, [entry]);
 }
 
 async function continueScan(segment: Segment, scan: ListScan, { read, point, end }: Rebuild): Promise<void> {
@@ -177,6 +185,7 @@ async function continueScan(segment: Segment, scan: ListScan, { read, point, end
       if (batchBaseOffset(bytes, start) >= end) return;
       const aborted = applyToProducers(scan.producers, bytes, start);
       if (aborted !== undefined) scan.found.push(aborted);
+      forgetUnlessOpen(scan.producers, batchProducerId(bytes, start));
       if (scan.nextOffset >= end) return;
     }
     scan.position = step.value.position;

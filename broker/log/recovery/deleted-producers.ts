@@ -5,7 +5,7 @@
 
 import { batchBaseOffset, batchCrc, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
-import { type ProducerEntry, ProducerState } from '../../core/partition/producer-state.ts';
+import { type ProducerList, ProducerState } from '../../core/partition/producer-state.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import { newestSnapshot } from '../files/snapshot-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -20,7 +20,7 @@ export class DeletedProducers {
   readonly #producers = new ProducerState();
   #nextOffset: number;
 
-  constructor(recoveryPoint: number, entries: readonly ProducerEntry[] = []) {
+  constructor(recoveryPoint: number, entries: ProducerList = []) {
     this.#producers.restore(entries);
     this.#nextOffset = recoveryPoint;
   }
@@ -31,7 +31,7 @@ export class DeletedProducers {
 
   /** Writes the state as a durable snapshot. Resolves to false if it is empty. Rejects with DiskError. */
   async save({ context, budget }: OpenPartitionOptions): Promise<boolean> {
-    const state = { offset: this.#nextOffset, entries: [...this.#producers.entries()] };
+    const state = { offset: this.#nextOffset, entries: this.#producers.list() };
     if (state.entries.length === 0) return false;
     await new LogSnapshots(context).write(state, { budget, isOutdated: () => false, mayUseReserve: true });
     await context.disk.syncDirectory(context.directory);
@@ -45,6 +45,7 @@ export class DeletedProducers {
     // The missing batches may have ended a transaction.
     if (Math.min(baseOffset, gapFrom) > this.#nextOffset) this.#producers.clear();
     applyToProducers(this.#producers, bytes, start);
+    this.#producers.keep();
     this.#nextOffset = batchLastOffset(bytes, start) + 1;
   }
 
@@ -56,8 +57,8 @@ export class DeletedProducers {
 
   /** Rebuilds the producers of the log from this state and all later batches. Rejects with DiskError. */
   async restore(log: PartitionLog): Promise<void> {
-    const scanned = [...log.producers.entries()];
-    log.producers.restore([...this.#producers.entries()]);
+    const scanned = log.producers.list();
+    log.producers.restore(this.#producers.list());
     // The scan has noted states without these producers.
     log.snapshots.forgetAbove(-1);
     log.snapshots.note(this.#nextOffset, log.producers);

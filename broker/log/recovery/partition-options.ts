@@ -7,6 +7,7 @@ import type { ScanOptions } from '../segment/batch-scan.ts';
 import type { Segment, SegmentContext } from '../segment/segment.ts';
 import type { RecoveryReads } from './recovery-reads.ts';
 import type { ScannedTail } from './scanned-tail.ts';
+import type { ProducerState } from '../../core/partition/producer-state.ts';
 
 export interface OpenPartitionOptions {
   /** See `KeptStore.detach`. */
@@ -15,6 +16,8 @@ export interface OpenPartitionOptions {
   readonly reads: RecoveryReads;
   readonly budget: WorkBudget;
   readonly noteBudget?: NoteBudget;
+  /** An empty state that is charged to the budget of producers. The recovery fills it. */
+  readonly producers?: ProducerState;
   readonly clean: boolean;
   /**
    * The first segment may begin after `logStartOffset`. The checkpoint with the real start is lost, or another program wrote the

@@ -96,6 +96,7 @@ function applyBatch(recovery: Recovery, segment: Segment, { bytes, start }: Scan
   if (recovery.epochs.epochFor(baseOffset) !== epoch) recovery.epochs.assign(epoch, baseOffset);
   if (baseOffset < recovery.producersFrom) return;
   const aborted = applyToProducers(recovery.producers, bytes, start);
+  recovery.producers.keep();
   if (aborted !== undefined && baseOffset >= durableEnd(recovery.options)) segment.transactions.add(aborted);
   const nextOffset = batchLastOffset(bytes, start) + 1;
   // The snapshot of the checkpoint was lost. Its segments may be removed before the next checkpoint.
@@ -383,7 +384,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
     names: hasSaved ? fileNames(context) : names,
     snapshots: new LogSnapshots(context, options.noteBudget),
     epochs: readEpochs(options),
-    producers: new ProducerState(),
+    producers: options.producers ?? new ProducerState(),
     scanned: new ScannedTail(),
     deleted,
     firstBaseOffset: segments[0]!.baseOffset,

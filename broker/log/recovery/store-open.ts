@@ -41,6 +41,7 @@ import { DamagedLogError } from '../corrupt-log.ts';
 import { type NoteBudget, recoveryNotes } from '../producers/log-snapshots.ts';
 import { readDeletedAppends } from './deleted-appends.ts';
 import { type RecoveredLogs, startWriteAhead, syncsInFlight } from './durable-recovery.ts';
+import { ProducerState } from '../../core/partition/producer-state.ts';
 
 /** The quorum keeps the log of this topic, not the store. */
 const metadataTopic = '__cluster_metadata';
@@ -177,13 +178,15 @@ async function openFolder(opening: Opening, name: string): Promise<void> {
     return;
   }
   const identity: PartitionIdentity = { topic: known.topic, topicId, partition: folder.partition };
+  const producers = opening.store.producerMemory.add(new ProducerState());
   try {
     const { config } = known;
-    const options = optionsFor(opening, identity, config);
+    const options = { ...optionsFor(opening, identity, config), producers };
     const opened = { ...(await openPartition(options)), context: options.context };
     addOpened(opening, { identity, config, opened });
   } catch (error) {
     if (!(error instanceof DamagedLogError)) throw error;
+    opening.store.producerMemory.remove(producers);
     opening.damaged.mark(identity, {
       ...durableRange(opening, identity),
       reason: error.message,

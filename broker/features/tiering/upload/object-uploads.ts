@@ -25,6 +25,7 @@ import { downloadIntact } from '../../bucket/intact-download.ts';
 import type { TransferRate } from '../transfer-rate.ts';
 import { ObjectDraft } from '../rules/object-draft.ts';
 import { uploadBlockBytes, uploadReservation } from '../rules/upload-memory.ts';
+import { resetProducerId } from '../../../core/partition/producer-id-ranges.ts';
 
 export interface ObjectUploadsOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'budgets'>;
@@ -145,7 +146,8 @@ export class ObjectUploads {
     if (previous?.endOffset !== from) return [];
     if (previous.open !== undefined) return previous.open;
     // Only a marker gives a producer a coordinator epoch, and each such transaction has its marker in this log.
-    if (!log.producers.active().some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)) return [];
+    const producers = log.producers.entries().filter(({ producerId }) => producerId !== resetProducerId);
+    if (!producers.some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)) return [];
     const bytes = new Uint8Array(previous.trailerBytes);
     const open = await downloadIntact<readonly OpenTransaction[]>(previous.key, async () => {
       try {

@@ -432,7 +432,7 @@ export class PartitionFollower implements ReadablePartition {
     // The leader uploads its newest records first.
     if (field === undefined) return 'failed';
     const { offset, epochs } = field;
-    const producers = decodeProducerSnapshot(field.snapshot, this.#context.crc32c);
+    const producers = decodeProducerSnapshot(new Uint8Array(field.snapshot), this.#context.crc32c);
     if (producers === undefined || logStartOffset < 0 || offset <= Math.max(logStartOffset, log.logEndOffset))
       return this.#fail(`the leader sent an invalid state for offset ${offset}`);
     const uploadedFrom = uploadedIn(unknownTags)?.from ?? logStartOffset;

@@ -37,6 +37,7 @@ import { describeClusterRoute } from './describe-cluster.ts';
 import { describeTopicPartitionsRoute } from '../topics/describe-topic-partitions.ts';
 import { initProducerIdRoute } from '../transactions/init-producer-id.ts';
 import { listConfigResourcesRoute } from '../configs/list-config-resources.ts';
+import { Budget } from '../../../budget/budget.ts';
 
 test('DescribeCluster returns the cluster id, controller and brokers, and rejects other endpoint types', async () => {
   const fixture = await adminFixture({ brokers: 2 });
@@ -142,7 +143,12 @@ async function producerIdOf(
   version = 5,
 ): Promise<InitProducerIdResponse> {
   const transactions = { coordinator: () => assert.fail('only idempotent producers') };
-  const route = initProducerIdRoute({ producerIds: allocator, transactions });
+  const route = initProducerIdRoute({
+    producerIds: allocator,
+    transactions,
+    producerBudget: new Budget(),
+    tasks: { sleep: () => assert.fail('the budget has room') },
+  });
   const whole = initProducerIdRequest({ transactionalId: null, ...request });
   assert.ok(fixture.metadata.image());
   return ask(route, initProducerIdApi, whole, version);

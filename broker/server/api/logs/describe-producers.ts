@@ -17,18 +17,29 @@ import { type AnyRoute, route } from '../../route.ts';
 import { inSlices } from '../../request-slicer.ts';
 import { atOnce, mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
 
+/** Each takes about 500 bytes until the response is sent. */
+const listedProducersMax = 100_000;
+const tooMany = 'the response has too many producers, so it lists only those with an open transaction';
+
 function describe(
   replicas: ReplicaManager,
   topic: string,
   index: number,
+  room: { producers: number },
 ): DescribeProducersResponsePartition {
   const partition = replicas.leaderOf(replicas.visibleTopicByName(topic), index);
   if (!(partition instanceof PartitionLeader)) return refused(index, partition.errorCode);
-  const producers = partition.isReserved ? [] : partition.stored.log.producers.active();
+  const state = partition.stored.log.producers;
+  const fits = state.size <= room.producers;
+  const listed = fits
+    ? state.active()
+    : Array.from(state.transactions.openProducers(), (id) => state.get(id)!);
+  if (fits) room.producers -= state.size;
+  const producers = partition.isReserved ? [] : listed;
   return {
     partitionIndex: index,
     errorCode: errorCode.NONE,
-    errorMessage: null,
+    errorMessage: fits ? null : tooMany,
     activeProducers: producers.map((entry) => ({
       producerId: entry.producerId,
       producerEpoch: entry.producerEpoch,
@@ -62,11 +73,13 @@ export function describeProducersRoute(replicas: ReplicaManager): AnyRoute {
     guard: (guards) => guards.describeProducers,
     quota: { kind: 'request' },
     isWrite: false,
-    handle: (request, context) =>
-      inSlices(
+    handle: (request, context) => {
+      const room = { producers: listedProducersMax };
+      return inSlices(
         context,
-        respond(request, (topic, index) => describe(replicas, topic, index)),
-      ),
+        respond(request, (topic, index) => describe(replicas, topic, index, room)),
+      );
+    },
     failure: (request, code) => atOnce(respond(request, (_, index) => refused(index, code))),
   });
 }

@@ -6,6 +6,8 @@
 //
 // With a transactional id, the transaction coordinator returns the next epoch of its producer (`broker/core/txn/producer-init.ts`).
 //
+// While a budget is tight, new ids of its largest client wait. New transactional ids then get COORDINATOR_LOAD_IN_PROGRESS.
+//
 // Changes by version: v1 throttle time · v2 flexible · v3 producer id and epoch · v4 PRODUCER_FENCED · v5 TRANSACTION_ABORTABLE
 
 import type { ProducerId } from '../../../../common/base/brand.ts';
@@ -20,9 +22,16 @@ import type { ProducerIdAllocator } from '../../../host/controller/producer-id-a
 import { orRefusal } from '../admin-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 import { knownCode, type TransactionDependencies } from './transaction-dependencies.ts';
+import type { Budget } from '../../../budget/budget.ts';
+import { clientOfRequest } from '../../../budget/client-key.ts';
+import { slowedMs } from '../../../budget/recent-holders.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
+import type { RequestContext } from '../../request-context.ts';
 
 type Dependencies = Pick<TransactionDependencies, 'transactions'> & {
   readonly producerIds: Pick<ProducerIdAllocator, 'next'>;
+  readonly producerBudget: Budget;
+  readonly tasks: Pick<Tasks, 'sleep'>;
 };
 
 const fencedVersion = 4;
@@ -32,14 +41,14 @@ export function initProducerIdRoute(dependencies: Dependencies): AnyRoute {
     guard: (guards) => guards.initProducerId,
     quota: { kind: 'request' },
     isWrite: false,
-    handle(request, { apiVersion }) {
+    handle(request, context) {
       const { transactionalId, producerId, producerEpoch } = request;
       if ((producerId === -1) !== (producerEpoch === -1) || transactionalId === '')
         return failure(errorCode.INVALID_REQUEST);
       const work =
         transactionalId === null
-          ? dependencies.producerIds.next().then((next) => success(next, 0))
-          : transactional(dependencies, { ...request, transactionalId }, apiVersion);
+          ? idempotent(dependencies, context)
+          : transactional(dependencies, { ...request, transactionalId }, context);
       // Clients retry after this code. In this API they treat the codes of a failed log as fatal.
       return orRefusal(work, () => failure(errorCode.COORDINATOR_LOAD_IN_PROGRESS));
     },
@@ -47,19 +56,38 @@ export function initProducerIdRoute(dependencies: Dependencies): AnyRoute {
   });
 }
 
+function idempotent(
+  { producerIds, producerBudget: budget, tasks }: Dependencies,
+  context: RequestContext,
+): Promise<InitProducerIdResponse> {
+  const allocate = (): Promise<InitProducerIdResponse> => producerIds.next().then((next) => success(next, 0));
+  if (!budget.isTight) return allocate();
+  const client = clientOfRequest(context);
+  const admission = budget.admit(0, client);
+  if (admission === 'go') return allocate();
+  // The id itself takes no memory, and some versions of franz-go give up after any error here. Produce refuses the client.
+  budget.note('slowed', client);
+  return tasks.sleep(admission === 'slow' ? slowedMs : 10 * slowedMs).then(allocate);
+}
+
 async function transactional(
   { transactions }: Dependencies,
   request: InitProducerIdRequest & { readonly transactionalId: string },
-  version: number,
+  context: RequestContext,
 ): Promise<InitProducerIdResponse> {
   const { transactionalId, transactionTimeoutMs, producerEpoch } = request;
   const producerId = request.producerId as ProducerId;
   const current = producerId === -1 ? undefined : { producerId, producerEpoch };
   const coordinator = await transactions.coordinator();
-  const answer = await coordinator.initProducer(transactionalId, transactionTimeoutMs, current);
+  const answer = await coordinator.initProducer(
+    transactionalId,
+    transactionTimeoutMs,
+    current,
+    clientOfRequest(context),
+  );
   return answer.errorCode === errorCode.NONE && 'producerId' in answer
     ? success(answer.producerId, answer.producerEpoch)
-    : failure(knownCode(answer.errorCode, version, fencedVersion));
+    : failure(knownCode(answer.errorCode, context.apiVersion, fencedVersion));
 }
 
 const success = (producerId: ProducerId, producerEpoch: number): InitProducerIdResponse =>

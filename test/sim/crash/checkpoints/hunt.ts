@@ -10,6 +10,7 @@ import { batchOfBytes } from '../../../support/wire/batch.ts';
 import { Follower } from '../../log/follower.ts';
 import { cutAt, ignorePowerCutErrors, untilDead } from '../cut-runs.ts';
 import { boot, settle } from '../store-fixture.ts';
+import { producerPacking } from '../../../../broker/core/partition/producer-table.ts';
 
 class History {
   readonly #follower: Follower;
@@ -116,6 +117,9 @@ class History {
 
 export const run: Simulation = async (seed) => {
   ignorePowerCutErrors();
+  using cleanup = new DisposableStack();
+  cleanup.adopt(producerPacking.objectsMax, (usual) => void (producerPacking.objectsMax = usual));
+  producerPacking.objectsMax = seed % 4;
   const prng = new Prng(seed);
   const follower = await Follower.start({ segmentBytes: prng.pick([500, 7000, 50_000]) }, seed);
   follower.life.opened.store.bypass.bytesMin = follower.topics.bypassBytes = prng.pick([1000, Infinity]);

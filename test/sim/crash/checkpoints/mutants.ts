@@ -24,8 +24,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a snapshot is not synced',
     file: 'broker/log/files/snapshot-files.ts',
-    find: 'file.writeSync([bytes], 0); await file.sync();',
-    replace: 'file.writeSync([bytes], 0);',
+    find: 'position += piece.length; } await file.sync();',
+    replace: 'position += piece.length; }',
     expects: wrongProducers,
     seed: 5,
   },

@@ -1,0 +1,112 @@
+// Charges the transactional ids of this coordinator to their budget, and decides whether they may grow.
+//
+// The charge includes the partitions that this broker may inherit: it assumes that it leads at least two thirds of those that it stores.
+// That is the share of a survivor among three replicas. Ids are spread by a hash, so all partitions have about the same size.
+
+import type { BudgetAnswer, Budget } from '../../budget/budget.ts';
+import type { Budgets } from '../../budget/budgets.ts';
+import type { ClientKey } from '../../budget/client-key.ts';
+import { RecentHolders } from '../../budget/recent-holders.ts';
+import { transactionalIdBytes } from '../../core/txn/transaction-memory.ts';
+import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
+import { transactionTopicName } from '../coordinator/internal-topics.ts';
+import type { ReplicaManager } from '../replication/replica-manager.ts';
+import type { ShardMemory, TxnShard } from './txn-shard.ts';
+
+export interface TransactionBudgetOptions {
+  readonly budgets: Budgets;
+  readonly replicas: Pick<ReplicaManager, 'visibleTopicByName'>;
+  readonly tasks: Tasks;
+  readonly shards: () => Iterable<TxnShard>;
+}
+
+const plannedShare = 2 / 3;
+const passIntervalMs = 60_000;
+/** Stored ids may exceed their budget, but not this share of the heap. */
+const heapShareMax = 0.7;
+
+export class TransactionBudget implements ShardMemory {
+  readonly #options: TransactionBudgetOptions;
+  readonly #budget: Budget;
+  readonly #holders: RecentHolders;
+  readonly #expiry: Loop;
+  #bytes = 0;
+  #openBytes = 0;
+  #charged = 0;
+  /** The number of planned partitions for each one that this broker leads. Below 1, it leads more than it has planned. */
+  #plannedPerLed = 1;
+
+  constructor(options: TransactionBudgetOptions) {
+    this.#options = options;
+    this.#budget = options.budgets.transactions;
+    this.#holders = new RecentHolders(this.#budget);
+    this.#expiry = options.tasks.repeat(Infinity, () => this.#expireEarly());
+  }
+
+  onLeaders(): void {
+    const replicas = this.#options.replicas.visibleTopicByName(transactionTopicName)?.replicas ?? [];
+    const stored = replicas.filter((replica) => replica !== undefined);
+    const led = stored.filter(({ leader }) => leader !== undefined);
+    const isShared = led.some(({ leader }) => leader!.hasFollowers);
+    this.#plannedPerLed = isShared ? Math.ceil(plannedShare * stored.length) / led.length : 1;
+    this.onResized(0, 0);
+  }
+
+  onResized(addedBytes: number, addedOpenBytes: number): void {
+    this.#bytes += addedBytes;
+    this.#openBytes += addedOpenBytes;
+    this.#budget.release(this.#charged);
+    this.#charged = this.#planned(this.#bytes);
+    this.#budget.charge(this.#charged);
+    this.#holders.shrink();
+    if (this.#budget.isTight) this.#expiry.wake(passIntervalMs);
+  }
+
+  #planned(bytes: number): number {
+    return Math.ceil(bytes * Math.max(1, this.#plannedPerLed));
+  }
+
+  admitId(transactionalId: string, client: ClientKey): BudgetAnswer {
+    const budget = this.#budget;
+    const admission = budget.admit(this.#planned(transactionalIdBytes(transactionalId)), client);
+    if (admission === 'go') return admission;
+    // A broker that has inherited all partitions may be above its limit. Small clients still get in.
+    const fitsPlan = this.#plannedPerLed < 1 && this.#bytes * this.#plannedPerLed < budget.limit;
+    if (fitsPlan && budget.heldBy(client) < budget.limit / 1000) return 'go';
+    this.#expiry.wake(passIntervalMs);
+    return admission;
+  }
+
+  onAdmitted(transactionalId: string, client: ClientKey): void {
+    this.#holders.add(this.#planned(transactionalIdBytes(transactionalId)), client);
+  }
+
+  /**
+   * Idle ids alone never stop a transaction. If open ones have filled the budget, no more begin. Those that have begun get some
+   * more room, so that they can end.
+   */
+  mayAddPartitions(isOngoing: boolean): boolean {
+    const { used, limit } = this.#budget;
+    const margin = isOngoing ? limit / 16 : 0;
+    return used <= limit + margin || this.#planned(this.#openBytes) <= limit / 16 + margin;
+  }
+
+  checkLoad(expectedShardBytes: () => number): void {
+    const { heapBytes, memoryBytes } = this.#options.budgets.table.limits;
+    const bytesMax = heapShareMax * heapBytes;
+    if (this.#bytes <= bytesMax) return;
+    const expected = Math.max(this.#bytes, expectedShardBytes() * [...this.#options.shards()].length);
+    const neededMiB = Math.ceil((1.5 * memoryBytes * expected) / bytesMax / 2 ** 20);
+    throw new Error(`its transactional ids do not fit in memory; give this broker about ${neededMiB} MiB`);
+  }
+
+  async #expireEarly(): Promise<number> {
+    const { tasks, shards } = this.#options;
+    if (!this.#budget.isTight) return Infinity;
+    for (const shard of Array.from(shards())) {
+      shard.sweepLeaked((portion) => void tasks.after(0, portion));
+      if (!(await tasks.sleep(100))) break;
+    }
+    return passIntervalMs;
+  }
+}

@@ -1,0 +1,97 @@
+/** Applications that make a new producer for each record, or a new transactional id for each job. */
+import assert from 'node:assert/strict';
+import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
+import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import {
+  initProducerIdApi,
+  initProducerIdRequest,
+} from '../../../common/protocol/generated/init-producer-id.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
+import { batchOf, record } from '../wire/batch.ts';
+import { WireClient } from '../wire/client.ts';
+import { WireConnection } from '../wire/connection.ts';
+import { RawProducer } from '../wire/raw-producer.ts';
+import { produceOf } from '../wire/requests.ts';
+import type { Accident, LimitedCluster, Outcome } from './accident.ts';
+
+const leak = { clientId: 'leaking-application' };
+const retriedErrors = new Set([
+  'NOT_ENOUGH_REPLICAS',
+  'NOT_LEADER_OR_FOLLOWER',
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'COORDINATOR_NOT_AVAILABLE',
+  'NOT_COORDINATOR',
+]);
+
+/** One request to the leader of these partitions. Resolves to the error code of each attempt in it. */
+type LeakStep = (connection: WireConnection, partitions: readonly number[]) => Promise<readonly number[]>;
+
+interface LeakPlan {
+  readonly topic: string;
+  readonly count: number;
+  readonly connectionsPerBroker: number;
+}
+
+async function repeatAtLeaders(cluster: LimitedCluster, plan: LeakPlan, step: LeakStep): Promise<Outcome> {
+  const { partitions } = await cluster.client.routeWhenReady(plan.topic);
+  let attempts = 0;
+  let served = 0;
+  const repeat = async (bootstrap: string, led: readonly number[]): Promise<void> => {
+    const connection = await WireConnection.connect(bootstrap);
+    while (attempts < plan.count && led.length > 0)
+      for (const code of await step(connection, led)) {
+        attempts++;
+        if (code === 0) served++;
+        else assert.ok(retriedErrors.has(errorName(code)), errorName(code));
+      }
+    await connection.close();
+  };
+  await Promise.all(
+    cluster.brokers.flatMap(({ id, peer }) => {
+      const led = partitions.filter(({ leaderId }) => leaderId === id).map(({ partition }) => partition);
+      return Array.from({ length: plan.connectionsPerBroker }, () => repeat(peer.bootstrap, led));
+    }),
+  );
+  return { served, end: () => undefined };
+}
+
+/** To be fast, it invents its ids, and a request has the batches of 16 producers. */
+export const leakedProducers: Accident = async (cluster, count, onBegin) => {
+  const topic = 'leaked-producers';
+  await cluster.createTopic(topic, 48);
+  onBegin?.();
+  const records = [record('x', { timestamp: Date.now() })];
+  let nextId = 1_000_000;
+  return repeatAtLeaders(cluster, { topic, count, connectionsPerBroker: 32 }, async (connection, led) => {
+    const batches = led.map((index) => ({
+      index,
+      records: batchOf(records, { producerId: nextId++, producerEpoch: 0, baseSequence: 0 }),
+    }));
+    const { responses } = await connection.request(produceApi, 9, produceOf(topic, batches), leak);
+    return responses[0]!.partitionResponses.map(({ errorCode }) => errorCode);
+  });
+};
+
+/** Long names fill the budget with fewer requests. */
+export const leakedIdsOfLength =
+  (nameLength: number): Accident =>
+  async (cluster, count, onBegin) => {
+    const client = await WireClient.connect(cluster.brokers[0]!.peer.bootstrap);
+    await new RawProducer(client, 'first').findCoordinator();
+    await client.close();
+    const topic = transactionTopicName;
+    const { length } = (await cluster.client.routeWhenReady(topic)).partitions;
+    onBegin?.();
+    let next = 0;
+    const newName = (): string => `-job-${next++}`.padStart(nameLength, 'x');
+    return repeatAtLeaders(cluster, { topic, count, connectionsPerBroker: 150 }, async (connection, led) => {
+      let transactionalId = newName();
+      while (!led.includes(coordinatorPartition(transactionalId, length))) transactionalId = newName();
+      const request = initProducerIdRequest({ transactionalId, transactionTimeoutMs: 60_000 });
+      return [(await connection.request(initProducerIdApi, 4, request, leak)).errorCode];
+    });
+  };
+
+/** The names are as long as a UUID. */
+export const leakedTransactionalIds: Accident = leakedIdsOfLength(36);
