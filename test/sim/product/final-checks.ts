@@ -22,6 +22,7 @@ import { untilAllLead } from './admin/restores.ts';
 import { deleteBefore } from './admin/topic-changes.ts';
 import { retentionBytes, retentionMs } from './admin/topic-lives.ts';
 import { delayingFaults } from './bucket-faults.ts';
+import { checkBudgets } from './budgets.ts';
 import type { Traffic } from './clients/traffic.ts';
 import { newestTime, type Read } from './model/checked-reader.ts';
 import { checkClientLists } from './model/client-lists.ts';
@@ -95,6 +96,7 @@ export class FinalChecks {
     if (hasTieredTopic || setup.faults.some((name) => delayingFaults.includes(name)))
       await world.sleep(lateRequestMs);
     checkClientLists(this.#fixture);
+    checkBudgets(this.#fixture);
     await this.#cutPower();
     await this.#checkMissingObject();
     for (const history of this.#histories) await this.#checkReplicas(history);

@@ -4,6 +4,7 @@ import { type Run, runUnderFaults } from '../world/run-under-faults.ts';
 import { Account } from './account/account.ts';
 import { holdingsOf } from './account/holdings.ts';
 import { actions } from './admin/actions.ts';
+import { leak, tinyBudgets } from './budgets.ts';
 import { choices, disturb, faults } from './choices.ts';
 import { SentValues } from './clients/sent-values.ts';
 import { runTwoClusters } from './mirror/mirror-run.ts';
@@ -47,6 +48,7 @@ async function administer({ desk, setup, prng, world, note, count }: ProductClus
 async function runOneCluster(parts: ProductRunParts, setup: Setup): Promise<number> {
   const cluster = new ProductCluster(parts, setup);
   await cluster.begin();
+  if (setup.features.has('tiny budgets')) parts.world.watch(leak(cluster));
   let isOver = false;
   const administration = administer(cluster).then(() => (isOver = true));
   const [work] = await Promise.all([disturb(cluster, setup.faults, faults, () => isOver), administration]);
@@ -68,6 +70,7 @@ export async function run(seed: number, words: readonly string[] = []): Promise<
     if (!setup.features.has(splitFrames)) world.network.keepFramesWhole();
     if (setup.features.has(fileRanges))
       world.fileRanges = { prng: new Prng(seed), evictionChance: 0.05, count };
+    if (setup.features.has('tiny budgets')) world.budgetTable = tinyBudgets(seed);
     // With small pages, short logs are listed like long ones.
     Object.assign(listingLimits, { pageKeys: seed % 4 === 0 ? 2 : pageKeys });
     const parts = { world, note, count, sent: new SentValues(), account: new Account() };
@@ -128,6 +131,10 @@ export const runWithRacks = (seed: number): Promise<ProductRun> =>
 /** Brokers are sick or demoted, while others are killed. */
 export const runWithSickness = (seed: number): Promise<ProductRun> =>
   run(seed, ['sickness', 'transactions', 'group', 'kill', 'add partitions']);
+
+/** A client leaks beside the others, and brokers are killed. */
+export const runWithTinyBudgets = (seed: number): Promise<ProductRun> =>
+  run(seed, ['tiny budgets', 'tiered', 'transactions', 'group', 'kill']);
 
 /** Readers get ranges of files that compaction replaces and elections truncate. */
 export const runWithFileRanges = (seed: number): Promise<ProductRun> =>

@@ -74,6 +74,11 @@ const sicknessSeedMin = 27_020_000;
 const sicknessSalt = 0x51c4_2000;
 export const sicknessFaultNames = ['sick broker', 'demoted broker'] as const;
 
+/** The brokers have little memory, and a client leaks. */
+const budgets = 'tiny budgets';
+const budgetsSeedMin = 27_030_000;
+const budgetsSalt = 0xb0d6_e750;
+
 type UsualFeature = keyof typeof featureChances;
 export type Feature =
   | UsualFeature
@@ -84,6 +89,7 @@ export type Feature =
   | typeof fileRanges
   | typeof splitFrames
   | typeof racks
+  | typeof budgets
   | typeof sickness;
 
 /** The action that elects with loss. In its runs, topics have few copies. */
@@ -131,6 +137,7 @@ export const allFeatures: readonly Feature[] = [
   splitFrames,
   racks,
   sickness,
+  budgets,
 ];
 
 /** The word of a hunt for a fault or an action in the target cluster of a mirror. */
@@ -177,6 +184,7 @@ export function setupOf(prng: Prng, choices: Choices, words: readonly string[]):
   choose(splitFrames, prng.seed ^ splitSalt, splitChance);
   choose(racks, prng.seed ^ racksSalt, racksChance);
   choose(sickness, prng.seed ^ sicknessSalt, prng.seed >= sicknessSeedMin ? 1 / 3 : 0);
+  choose(budgets, prng.seed ^ budgetsSalt, prng.seed >= budgetsSeedMin ? 1 / 4 : 0);
   const actions = some(choices.actions, 2, 6);
   const faults = [...some(choices.clusterFaults, 0, 3), ...some(choices.bucketFaults, 0, 3)];
   if (features.has(racks)) faults.push(...rackFaultNames);

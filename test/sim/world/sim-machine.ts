@@ -35,6 +35,7 @@ export interface MachineSurroundings {
   readonly network: SimNetwork;
   readonly prng: Prng;
   readonly loggerOf?: ((address: string) => Logger) | undefined;
+  readonly budgetTable?: BudgetTable | undefined;
   readonly bucket?: SimBucket | undefined;
   readonly fileRanges?: SimRangeOptions | undefined;
 }
@@ -66,7 +67,7 @@ export class SimMachine {
   /** Replaces the bucket of the world, for the brokers of a second cluster. */
   ownBucket: SimBucket | undefined;
   /** For the brokers that start from now on. */
-  budgetTable: BudgetTable = budgetTable();
+  budgetTable: BudgetTable;
   /** For the processes that start from now on. */
   logger: Logger;
   readonly #world: MachineSurroundings;
@@ -82,6 +83,7 @@ export class SimMachine {
     this.clock = new SimClock(world.timers);
     this.device = new SimDevice(world.timers);
     this.logger = world.loggerOf?.(address) ?? silentLogger;
+    this.budgetTable = world.budgetTable ?? budgetTable();
     this.#world = world;
     this.#prng = world.prng.fork();
     this.#life = this.#begin((process) => this.#emptyDisk(process));

@@ -7,6 +7,7 @@ import { SimMachine } from './sim-machine.ts';
 import { SimNetwork } from './sim-network.ts';
 import { SimTimers } from './sim-timers.ts';
 import type { SimRangeOptions } from './sim-file-ranges.ts';
+import type { BudgetTable } from '../../../broker/budget/budget-table.ts';
 
 /** A story that takes longer is considered hung. */
 const storyMsMax = 600_000;
@@ -21,6 +22,8 @@ export class SimWorld {
   bucket: SimBucket | undefined;
   /** With it, the brokers of new machines send ranges of files. */
   fileRanges: SimRangeOptions | undefined;
+  /** For the brokers of new machines. */
+  budgetTable: BudgetTable | undefined;
   /** Gives new machines their loggers. */
   loggerOf: ((address: string) => Logger) | undefined;
   /** Checks invariants. If it throws, the story fails. */
