@@ -1,6 +1,7 @@
 // A broker with a stalled disk cannot store metadata, so its image still says that it leads. It asks the other
 // brokers for their metadata instead. A higher leader epoch there is committed. The broker then ends its role,
 // which answers the waiting requests, and names the new leader to its clients. It never begins a role this way.
+// A broker that cannot reach the controller does the same.
 
 import { brokerId, type BrokerId, leaderEpoch, type TopicId } from '../../common/base/brand.ts';
 import type { Loop, Tasks } from '../../common/flow/tasks.ts';
@@ -47,7 +48,7 @@ export class NewerLeaders {
     });
   }
 
-  /** Call it repeatedly during a stall. */
+  /** Call it repeatedly while the own image may be stale. */
   askSoon(): void {
     this.#loop.wake(pauseMs + pauseMsPerPartition * this.#options.image().topics.partitionCount);
   }

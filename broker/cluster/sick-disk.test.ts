@@ -125,3 +125,18 @@ test(
     await cluster.until(() => cluster.isInSync('orders'));
   }),
 );
+
+test(
+  'a broker that cannot reach the controller names its successor',
+  story(async (cluster) => {
+    await cluster.create('orders', [2, 3, 1]);
+    cluster.world.network.links.add([
+      { from: '10.0.0.1', to: '10.0.0.2', kind: 'cut' },
+      { from: '10.0.0.2', to: '10.0.0.1', kind: 'cut' },
+    ]);
+    await cluster.world.sleep(6_000);
+    assert.equal(cluster.partition('orders', 2).leader, 2);
+    const { topics } = await askerOf(cluster, 2)(metadataApi, 12, metadataRequest({ topics: null }));
+    assert.equal(topics[0]!.partitions[0]!.leaderId, 3);
+  }),
+);

@@ -66,6 +66,9 @@ export class SickDisk {
       if (watch.isStalled) return 'stalled';
       return quorum.hasJustResigned || health.ownDemotion !== undefined ? 'sick' : 'healthy';
     };
+    health.onSessionLost = () => {
+      if (broker.isEnabled()) leaders.askSoon();
+    };
     watch.isEnabled = broker.isEnabled;
     watch.onTick = () => {
       if (watch.isStalled) leaders.askSoon();

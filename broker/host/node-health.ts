@@ -22,6 +22,8 @@ export class NodeHealth {
   links: () => readonly LinkReport[] = () => [];
   /** Sends the next heartbeat at once. The membership sets it. */
   reportNow: () => void = () => undefined;
+  /** Called after each unanswered heartbeat, once the session of this broker may have expired. */
+  onSessionLost: () => void = () => undefined;
   readonly #id: BrokerId;
   readonly #listeners: ((verdict: HealthVerdict) => void)[] = [];
   #verdict = emptyVerdict;

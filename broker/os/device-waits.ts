@@ -42,7 +42,8 @@ class DeviceWaits {
     const isOverdue = this.#writes > 0 && performance.now() - this.#writesMovedAtMs > overdueMs;
     if (this.#syncs > 0 || isOverdue)
       this.#probe ??= this.lastAppended?.touch().then(() => void (this.#probe = undefined));
-    return this.#probe;
+    // The file may be closed. Callers must still learn that the device is busy.
+    return this.#probe ?? (isOverdue ? Promise.resolve() : undefined);
   }
 }
 

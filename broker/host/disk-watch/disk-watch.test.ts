@@ -93,3 +93,19 @@ test(
     assert.equal(machine.pendingTimers, 0);
   }),
 );
+
+test(
+  'records wait for a late durable write, although the journal is free',
+  story(async ({ world, machine, disk }) => {
+    const file = await disk.preallocate('/file', 4096);
+    machine.disk.untilWritable = () => Promise.resolve();
+    machine.device.stall();
+    const writing = file.writeDurable(disk.allocateAligned(4096), 0);
+    await disk.untilWritable();
+    await world.sleep(30);
+    const writable = disk.untilWritable();
+    assert.equal(await Promise.race([writable, world.sleep(5_000).then(() => 'held')]), 'held');
+    machine.device.cure();
+    await Promise.all([writing, writable]);
+  }),
+);

@@ -12,6 +12,7 @@ export const diskTickMs = 25;
 /** About 32 MB/s. */
 const bytesPerMs = 32 << 10;
 const samplesMax = 5;
+const unusualMs = 20;
 /** From this age of a call, work that can wait stays away from the disk. */
 const overdueMs = 200;
 const stalledMs = 1_000;
@@ -63,6 +64,12 @@ export class DiskWatch {
     if (oldest === undefined) return 0;
     const movedAt = Math.min(this.#syncedAt, oldest.beganAt + overtakenMsMax);
     return Math.max(0, this.#now - Math.max(oldest.beganAt, movedAt) - oldest.peakBytes / bytesPerMs);
+  }
+
+  /** True if a call takes much longer than is usual for this disk. */
+  get isLate(): boolean {
+    const { pendingMs } = this;
+    return pendingMs >= unusualMs && pendingMs >= unusualMs + 2 * this.report().syncMs && this.isEnabled();
   }
 
   get isOverdue(): boolean {

@@ -23,6 +23,7 @@ const unsyncedBytesMax = 256 << 20;
 interface WatchedDevice {
   readonly watch: DiskWatch;
   pendingReads: number;
+  lastDurableWrite: Promise<void> | undefined;
 }
 
 class WatchedFile implements DiskFile {
@@ -46,7 +47,9 @@ class WatchedFile implements DiskFile {
   }
 
   writeDurable(bytes: Uint8Array, position: number): Promise<void> {
-    return this.#device.watch.track(this.wrapped.writeDurable(bytes, position), bytes.byteLength, true);
+    const writing = this.wrapped.writeDurable(bytes, position);
+    this.#device.lastDurableWrite = writing;
+    return this.#device.watch.track(writing, bytes.byteLength, true);
   }
 
   sync(): Promise<void> {
@@ -115,7 +118,7 @@ export class WatchedDisk implements Disk {
 
   constructor(disk: Disk, watch: DiskWatch) {
     this.#disk = disk;
-    this.#device = { watch, pendingReads: 0 };
+    this.#device = { watch, pendingReads: 0, lastDurableWrite: undefined };
   }
 
   open(path: string, mode: OpenMode): DiskFile {
@@ -131,9 +134,16 @@ export class WatchedDisk implements Disk {
     return this.#device.watch.track(this.#disk.syncDirectory(path), 0, false);
   }
 
+  /**
+   * Records stay in memory while a durable write is late. The check of the journal is not enough then: a commit
+   * can begin between that check and the write, and would never end.
+   */
   untilWritable(): Promise<void> | undefined {
     const busy = this.#disk.untilWritable();
-    return busy && this.#device.watch.track(busy, 0, false);
+    if (busy === undefined) return undefined;
+    const { watch, lastDurableWrite } = this.#device;
+    const checked = watch.track(busy, 0, false);
+    return watch.isLate ? Promise.allSettled([checked, lastDurableWrite]).then(() => undefined) : checked;
   }
 
   untilResponsive(): Promise<void> | undefined {

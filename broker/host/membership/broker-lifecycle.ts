@@ -163,6 +163,7 @@ export class BrokerLifecycle implements BrokerMembership {
       if (!this.#isUnanswered)
         this.#options.ports.logger.warn('no controller answers this broker', { reason: error.message });
       this.#isUnanswered = true;
+      if (this.isActive && this.mayBeReplaced) this.#options.health.onSessionLost();
       return retryMs;
     }
   }
