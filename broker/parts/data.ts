@@ -29,22 +29,27 @@ export interface DataPart extends Part {
 const fetchSessionEvictIdleMs = 120_000;
 const unsentRangesMax = 1024;
 
-export function dataPart(
-  context: BrokerContext,
-  { replicas, lookUps }: PartitionsPart,
-  housekeeping: Housekeeping,
-): DataPart {
-  const { ports, loaded, storage, metadata, deadlines, config, cluster, traffic: observer } = context;
-  const { clock, crc32c, logger, disk, random } = ports;
-  const { tasks, catchUp } = cluster;
-  const sessions = new FetchSessionCache(
+function sessionCacheOf({ ports, loaded }: BrokerContext): FetchSessionCache {
+  return new FetchSessionCache(
     {
       sessionsMax: loaded.config.maxIncrementalFetchSessionCacheSlots,
       partitionsMax: limits.fetchSessionPartitionsMax,
       evictIdleMs: fetchSessionEvictIdleMs,
     },
-    () => random.uint32(),
+    () => ports.random.uint32(),
+    ports.budgets.fetchSessions,
   );
+}
+
+export function dataPart(
+  context: BrokerContext,
+  { replicas, lookUps }: PartitionsPart,
+  housekeeping: Housekeeping,
+): DataPart {
+  const { ports, storage, metadata, deadlines, config, cluster, traffic: observer } = context;
+  const { clock, crc32c, logger, disk } = ports;
+  const { tasks, catchUp } = cluster;
+  const sessions = sessionCacheOf(context);
   const trust = ports.fileRanges && { port: ports.fileRanges, clock };
   storage.store.context.files.trust = trust;
   const trustMs = (): number => config().caudalVerificationTrustMs;
@@ -56,7 +61,10 @@ export function dataPart(
     inAdvance: { tasks, limits: sequentialReadLimitsWithin(ports.budgets.table) },
     ranges: trust && { ...trust, trustMs, unsentMax: unsentRangesMax },
   });
-  const maxBytes = (): number => config().fetchMaxBytes;
+  const { peers } = ports.budgets.table.reserves;
+  // A follower has one fetch at a time, so equal parts of the reserve need no accounts.
+  const maxBytes = (isFollower = false): number =>
+    Math.min(config().fetchMaxBytes, isFollower ? Math.ceil(peers / replicas.brokers.size) : Infinity);
   const remoteWaitMs = (): number => config().remoteFetchMaxWaitMs;
   const remoteTimeoutMs = (): number => config().remoteListOffsetsRequestTimeoutMs;
   const logDir = storage.store.context.directory;

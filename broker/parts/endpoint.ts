@@ -76,6 +76,7 @@ export function endpointPart(
     }),
     observer: context.traffic,
     pool: storage.pool,
+    memory: ports.budgets,
     throttling: {
       quotas,
       timers,

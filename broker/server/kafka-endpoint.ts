@@ -26,6 +26,10 @@ import { tlsOver } from '../../common/peer/secure-network.ts';
 import type { ConnectionInfo } from './request-context.ts';
 import type { RequestObserver } from './request-observer.ts';
 import type { SaslListener } from './connection/sasl-session.ts';
+import { Tasks } from '../../common/flow/tasks.ts';
+import type { Budgets } from '../budget/budgets.ts';
+import { RequestMemory } from './connection/request-memory.ts';
+import { ResponseMemory } from './connection/response-memory.ts';
 import { ResponseFlusher } from './connection/response-flusher.ts';
 import { WriterPool } from './connection/writer-pool.ts';
 import { RequestSlicer } from './request-slicer.ts';
@@ -52,6 +56,8 @@ export interface EndpointOptions {
   readonly admission: Admission;
   readonly observer: RequestObserver;
   readonly pool: ChunkPool;
+  /** Without it, only the limits of each connection apply. */
+  readonly memory?: Pick<Budgets, 'requests' | 'responses'>;
   /** Without it, no quotas and no connection rates apply. */
   readonly throttling?: Throttling;
   /** Without it, no table of clients is kept. */
@@ -65,6 +71,8 @@ export class KafkaEndpoint {
   readonly #table: ConnectionTable;
   readonly #services: ConnectionServices;
   readonly #options: EndpointOptions;
+  /** They end with the connections, after the tasks of the broker. */
+  readonly #memoryChecks: Tasks;
   readonly #listeners: KafkaListener[] = [];
   readonly #tls = new Map<string, TlsNetwork>();
 
@@ -84,6 +92,10 @@ export class KafkaEndpoint {
     });
     const slicer = new RequestSlicer(timers.budget, clock);
     const checkStamp = options.lineage && stampCheck(options.lineage, options.precedesMetadata === true);
+    const { memory } = options;
+    const checks = new Tasks(ports, 'memory checks');
+    this.#memoryChecks = checks;
+    const requests = memory && new RequestMemory(memory.requests, () => this.#table.values(), clock, checks);
     this.#services = {
       dispatcher: new Dispatcher(this.#guarded(routes), logger, slicer, checkStamp),
       admission,
@@ -96,7 +108,9 @@ export class KafkaEndpoint {
         periodMs: limits.logPeriodMs,
       }),
       pool,
-      budget: new ReceiveBudget(limits.receiveBudgetBytes),
+      requests,
+      responses: memory && new ResponseMemory(memory.responses, slicer, clock, checks),
+      budget: requests?.frames ?? new ReceiveBudget(limits.receiveBudgetBytes),
       writers: new WriterPool(limits.writerBytes, limits.writersFreeMax, limits.manyWriterBytes),
       flusher: new ResponseFlusher(timers),
       limits,
@@ -229,6 +243,8 @@ export class KafkaEndpoint {
 
   async close(): Promise<void> {
     await Promise.all(this.#listeners.map((listener) => listener.close(stopGraceMs)));
+    this.#memoryChecks.cancel();
+    this.#services.dispatcher.slicer?.retryWaiting();
   }
 }
 

@@ -4,6 +4,7 @@ import type { Chunk } from '../../common/base/chunk.ts';
 import type { Principal } from '../../common/base/principal.ts';
 import type { SaslAuthenticateResponse } from '../../common/protocol/generated/sasl-authenticate.ts';
 import type { SaslHandshakeResponse } from '../../common/protocol/generated/sasl-handshake.ts';
+import type { ResponseRoom } from '../host/replication/read/response-room.ts';
 import type { Access } from './access/access.ts';
 import type { ClientActivity } from './clients/client-activity.ts';
 import type { SlicedRequest } from './request-slicer.ts';
@@ -36,6 +37,12 @@ export interface ConnectionInfo {
   readonly sasl?: SaslRequests | undefined;
   /** Name and version of the client software, from ApiVersions; empty before that request. */
   readonly clientSoftware: string;
+  /** A fetch of a follower sets it. The responses then use the reserve for peers, and not the budget of clients. */
+  isFollower?: boolean;
+  /** The records that one response may have now. */
+  readonly grantBytes?: number | undefined;
+  /** Returns the memory for the records of one response. */
+  roomFor?(request: Pick<RequestContext, 'afterSend'>): ResponseRoom | undefined;
   setClientSoftware(text: string): void;
   /** Calls back once, when the connection closes. It must still be open. */
   whenClosed(callback: () => void): void;

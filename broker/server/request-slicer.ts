@@ -40,6 +40,9 @@ export class RequestSlicer {
   readonly #clock: Clock;
   /** In the order in which their requests have arrived. */
   #jobs: SlicedJob[] = [];
+  #waiting: SlicedJob[] = [];
+  /** If it returns true, the work of this request pauses until `retryWaiting`. */
+  mustWait: ((request: SlicedRequest) => boolean) | undefined;
 
   constructor(budget: TurnBudget, clock: Clock) {
     this.budget = budget;
@@ -58,13 +61,29 @@ export class RequestSlicer {
     });
   }
 
+  retryWaiting(): void {
+    if (this.#waiting.length === 0) return;
+    const wasIdle = this.#jobs.length === 0;
+    this.#jobs = [...this.#waiting, ...this.#jobs].sort(
+      (a, b) => a.request.receivedAt - b.request.receivedAt,
+    );
+    this.#waiting = [];
+    if (wasIdle) void this.#work();
+  }
+
+  #putAside(job: SlicedJob): boolean {
+    if (this.mustWait?.(job.request) !== true) return false;
+    this.#waiting.push(job);
+    return true;
+  }
+
   async #work(): Promise<void> {
     while (this.#jobs.length > 0) {
       await this.budget.nextSlice();
       // With one job for each slice, a broker with turns of 10 ms would answer only 50 such requests a second.
       do {
         const job = this.#jobs[0]!;
-        if (endIfClosed(job) || this.#runSlice(job)) this.#jobs.shift();
+        if (endIfClosed(job) || this.#putAside(job) || this.#runSlice(job)) this.#jobs.shift();
       } while (this.#jobs.length > 0 && !this.budget.isSpent());
     }
   }

@@ -115,6 +115,14 @@ export class SlicedStream implements Stream {
     return this.#waitingBytes + this.#inner.queuedBytes();
   }
 
+  kernelBytes(): number {
+    return this.#inner.kernelBytes?.() ?? 0;
+  }
+
+  dropKernelBytes(): void {
+    this.#inner.dropKernelBytes?.();
+  }
+
   pause(): void {
     this.#inner.pause();
   }

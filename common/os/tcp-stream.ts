@@ -11,6 +11,7 @@ import { writeSync, writevSync } from 'node:fs';
 import type net from 'node:net';
 import { withoutFirstBytes } from './byte-lists.ts';
 import { mayUseNodeInternals } from './node-internals.ts';
+import { sendQueues } from './send-queue.ts';
 import { sliceBytes } from './sliced-stream.ts';
 import type { Stream, StreamHandler } from '../port/network.ts';
 import type { StreamPart } from '../port/file-ranges.ts';
@@ -227,6 +228,21 @@ export class TcpStream implements Stream {
     // of one large response shows progress.
     const left = handleOf(this.#socket)?.writeQueueSize;
     return left === undefined || left === 0 ? this.#queuedBytes : Math.min(left, this.#queuedBytes);
+  }
+
+  kernelBytes(): number {
+    const descriptor = this.#openDescriptor();
+    return descriptor < 0 ? 0 : sendQueues().bytesOf(descriptor);
+  }
+
+  dropKernelBytes(): void {
+    const descriptor = this.#openDescriptor();
+    if (descriptor >= 0) sendQueues().dropAtClose(descriptor);
+  }
+
+  /** Also that below TLS. */
+  #openDescriptor(): number {
+    return this.#socket.destroyed ? -1 : (handleOf(this.#socket)?.fd ?? -1);
   }
 
   pause(): void {

@@ -9,8 +9,17 @@ export interface BudgetHolder {
   onRoom(): void;
 }
 
+/** A larger budget, of which the frames take a part. */
+export interface OuterBudget {
+  /** For all frames. A third of it is kept for bytes that have already arrived. */
+  bytesMax(): number;
+  onChange(addedBytes: number): void;
+  onShortage(): void;
+}
+
 export class ReceiveBudget {
-  readonly #bytesMax: number;
+  readonly #ownBytesMax: number;
+  readonly #outer: OuterBudget | undefined;
   readonly #grantedBytes: number;
   /** In the order in which the holders took their first bytes. */
   readonly #holders = new Map<BudgetHolder, number>();
@@ -19,9 +28,18 @@ export class ReceiveBudget {
   #waking = false;
 
   /** Arrived bytes up to `grantedBytes` always get memory, so large frames of others cannot close a connection with small ones. */
-  constructor(bytesMax: number, grantedBytes = 0) {
+  constructor(bytesMax: number, grantedBytes = 0, outer?: OuterBudget) {
     this.#grantedBytes = grantedBytes;
-    this.#bytesMax = bytesMax;
+    this.#ownBytesMax = bytesMax;
+    this.#outer = outer;
+  }
+
+  get #bytesMax(): number {
+    return Math.min(this.#ownBytesMax, ((this.#outer?.bytesMax() ?? Infinity) * 2) / 3);
+  }
+
+  get isShort(): boolean {
+    return this.#waiting.size > 0 || this.#usedBytes > this.#bytesMax;
   }
 
   get usedBytes(): number {
@@ -32,6 +50,7 @@ export class ReceiveBudget {
   tryTake(holder: BudgetHolder, bytes: number): boolean {
     if (this.#usedBytes + bytes > this.#bytesMax && !this.#isOldest(holder)) {
       this.#waiting.add(holder);
+      this.#outer?.onShortage();
       return false;
     }
     this.#add(holder, bytes);
@@ -47,9 +66,17 @@ export class ReceiveBudget {
 
   /** Reserves memory for bytes that have already arrived. False: even twice the budget is used up. */
   takeArrived(holder: BudgetHolder, bytes: number): boolean {
-    if (bytes > this.#grantedBytes && this.#usedBytes + bytes > 2 * this.#bytesMax) return false;
+    this.#outer?.onShortage();
+    if (bytes > this.#grantedBytes && this.#usedBytes + bytes > this.#arrivedBytesMax(holder)) return false;
     this.#add(holder, bytes);
     return true;
+  }
+
+  /** The oldest frame may be larger than the outer budget. That must close no connection. */
+  #arrivedBytesMax(holder: BudgetHolder): number {
+    if (this.#outer === undefined || this.#isOldest(holder)) return 2 * this.#ownBytesMax;
+    const [oldestBytes = 0] = this.#holders.values();
+    return Math.min(2 * this.#ownBytesMax, this.#outer.bytesMax() + oldestBytes);
   }
 
   give(holder: BudgetHolder, bytes: number): void {
@@ -58,6 +85,7 @@ export class ReceiveBudget {
     if (left === 0) this.#holders.delete(holder);
     else this.#holders.set(holder, left);
     this.#usedBytes -= bytes;
+    this.#outer?.onChange(-bytes);
     this.#wake();
   }
 
@@ -69,6 +97,7 @@ export class ReceiveBudget {
 
   #add(holder: BudgetHolder, bytes: number): void {
     this.#usedBytes += bytes;
+    this.#outer?.onChange(bytes);
     this.#holders.set(holder, (this.#holders.get(holder) ?? 0) + bytes);
   }
 

@@ -40,6 +40,10 @@ export interface Stream {
   writeRanges?(parts: readonly StreamPart[], done: () => void): void;
   /** Bytes passed to `write` that the kernel has not accepted yet. */
   queuedBytes(): number;
+  /** Bytes that the kernel has accepted and the peer has not taken yet; 0 if that is unknown. It costs a system call. */
+  kernelBytes?(): number;
+  /** Makes the following `destroy` drop those bytes too. */
+  dropKernelBytes?(): void;
   /** Holds back the bytes of the peer, and the end of its side. A failure is still reported. */
   pause(): void;
   resume(): void;

@@ -8,6 +8,8 @@ import type { Admission } from './admission.ts';
 import type { Dispatcher } from '../dispatch.ts';
 import type { LogLimiter } from '../log-limiter.ts';
 import type { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
+import type { RequestMemory } from './request-memory.ts';
+import type { ResponseMemory } from './response-memory.ts';
 import type { ResponseFlusher } from './response-flusher.ts';
 import type { WriterPool } from './writer-pool.ts';
 import type { ClientTracking } from '../clients/client-tracker.ts';
@@ -22,6 +24,9 @@ export interface ConnectionServices {
   readonly log: LogLimiter;
   readonly pool: ChunkPool;
   readonly budget: ReceiveBudget;
+  /** Both are undefined on the listener of a controller, so the quorum never waits for the memory of clients. */
+  readonly requests?: RequestMemory | undefined;
+  readonly responses?: ResponseMemory | undefined;
   readonly writers: WriterPool;
   readonly flusher: ResponseFlusher;
   readonly limits: ConnectionLimits;

@@ -3,6 +3,7 @@
 //   in-flight requests   by RequestPipeline
 //   received bytes       by `backlogBytesMax`; then the connection stops reading
 //   unsent responses     by `outputBytesMax`; then no further request starts
+// RequestMemory and ResponseMemory bound the sum over all connections.
 //
 // States:
 //   open -> ending           no further request starts; closes when the last responses are sent, or after `lingerMs`
@@ -25,7 +26,7 @@ import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { FrameAssembler, type Frame, type FrameBounds } from '../../../common/peer/frame-assembler.ts';
 import type { InFlightRequest } from './in-flight-request.ts';
 import { ConnectionThrottle } from '../quota/connection-throttle.ts';
-import type { ConnectionInfo } from '../request-context.ts';
+import type { ConnectionInfo, RequestContext } from '../request-context.ts';
 import type { ConnectionEnd } from '../request-observer.ts';
 import { ClientTracker } from '../clients/client-tracker.ts';
 import { LargeFrameError, OldVersionError } from '../dispatch.ts';
@@ -34,6 +35,10 @@ import { RequestPipeline } from './request-pipeline.ts';
 import { endSpan, startSpan } from './request-span.ts';
 import { ResponseSender } from './response-sender.ts';
 import type { SaslListener, SaslSession } from './sasl-session.ts';
+import { type ClientKey, clientKey } from '../../budget/client-key.ts';
+import type { ResponseRoom } from '../../host/replication/read/response-room.ts';
+import { type RequestingConnection, waitingCost } from './request-memory.ts';
+import { UnsentAccount } from './unsent-account.ts';
 import { LargeFrame } from './large-frame.ts';
 import { isUnansweredProduce } from './unanswered-produce.ts';
 
@@ -56,7 +61,7 @@ const boundsOf = ({ budget, requestBytesMax }: ConnectionServices): FrameBounds 
   frameBytesMax: requestBytesMax,
 });
 
-export class Connection implements StreamHandler, ConnectionInfo {
+export class Connection implements StreamHandler, ConnectionInfo, RequestingConnection {
   readonly id: number;
   readonly listenerName: string;
   readonly remoteAddress: string;
@@ -64,6 +69,11 @@ export class Connection implements StreamHandler, ConnectionInfo {
   principal: Principal = anonymous;
   certificateId: string | undefined;
   readonly sasl: SaslSession | undefined;
+  isFollower = false;
+  waitingBytes = 0;
+  /** That of the latest request. */
+  #clientId: string | null | undefined;
+  #unsent: UnsentAccount | undefined;
   #clientSoftware = '';
   readonly #stream: Stream;
   readonly #services: ConnectionServices;
@@ -123,6 +133,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
       stream,
       dispatcher: services.dispatcher,
       writers: services.writers,
+      account: () => (this.isFollower ? undefined : this.#account()),
       onSent: () => this.#proceed(),
       onEncoded: (request, bytes) => this.#onEncodedLater(request, bytes),
       onError: (error) => this.#onError(error),
@@ -165,6 +176,47 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.#assembler.setBounds(boundsOf(this.#services));
   }
 
+  // Memory
+
+  get clientKey(): ClientKey {
+    return clientKey(this.remoteAddress, this.principal.name, this.#clientId);
+  }
+
+  get receivedBytes(): number {
+    return this.#assembler.pendingBytes;
+  }
+
+  get silentSince(): number {
+    return this.receivedBytes === 0 || this.#assembler.isBlocked || this.#paused ? Infinity : this.#activeAt;
+  }
+
+  get grantBytes(): number | undefined {
+    return this.#services.responses?.grantBytes;
+  }
+
+  roomFor(request: Pick<RequestContext, 'afterSend'>): ResponseRoom | undefined {
+    return this.#services.responses?.roomFor(this.#account()!, request);
+  }
+
+  #account(): UnsentAccount | undefined {
+    const { responses } = this.#services;
+    return (this.#unsent ??= responses && new UnsentAccount(this, this.#stream, responses));
+  }
+
+  endWait(receivedBefore: number): void {
+    const { latest } = this.#pipeline;
+    if (latest !== undefined && latest.receivedAt < receivedBefore) latest.respondNow?.();
+  }
+
+  retry(): void {
+    this.#proceed();
+  }
+
+  closeFrozen(reason: string): void {
+    this.#stream.dropKernelBytes?.();
+    this.#refuse(reason);
+  }
+
   // StreamHandler
 
   onSecure(user: string | undefined, alternativeNames = ''): void {
@@ -178,7 +230,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   }
 
   nextBuffer(): Uint8Array | undefined {
-    return this.#assembler.nextBuffer();
+    return this.#assembler.nextBuffer() ?? this.#services.requests?.smallBuffer;
   }
 
   onBytes(bytes: Uint8Array): void {
@@ -223,6 +275,13 @@ export class Connection implements StreamHandler, ConnectionInfo {
     const route = this.#services.dispatcher.route(frame);
     if (!this.#pipeline.mayStart(route) || this.#isOutputFull()) return false;
     if (route?.isWrite === true && !this.#admitProduce()) return false;
+    const { requests } = this.#services;
+    if (
+      requests?.isTight === true &&
+      this.#large === undefined &&
+      !requests.mayStart(this, route?.api.key, frame)
+    )
+      return false;
     if (this.throttle?.mayBegin() === false) return false;
     this.#frameBeganAt = this.#activeAt;
     const request = this.#large === undefined ? this.#decode(frame) : this.#large.request;
@@ -232,6 +291,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     request.client = this.#tracker?.onRequest(request);
     if (this.#services.tracer !== undefined) startSpan(this.#services.tracer, request);
     this.#pipeline.start(request);
+    this.#clientId = request.clientId;
     this.#isUsed ||= request.route.api.key !== apiKey.ApiVersions;
     const answer = this.#settle(request, () => this.#services.dispatcher.handle(request));
     this.throttle?.onHandled(request);
@@ -250,6 +310,10 @@ export class Connection implements StreamHandler, ConnectionInfo {
       if (!(error instanceof LargeFrameError)) throw error;
     }
     this.#large = new LargeFrame(frame, dispatcher, this.#activeAt);
+    const key = dispatcher.route(frame)?.api.key;
+    const cost = waitingCost(key, frame.end - frame.start);
+    this.#services.requests?.add(this, key, cost);
+    this.#large.onRelease = () => this.#services.requests?.add(this, key, -cost);
     this.#large.decode(this).then(
       () => this.#proceed(),
       (error: unknown) => this.#onError(error),
@@ -317,6 +381,8 @@ export class Connection implements StreamHandler, ConnectionInfo {
   }
 
   #await(request: InFlightRequest, answer: Promise<object | undefined>): void {
+    request.waitingCost = this.isFollower ? 0 : waitingCost(request.apiKey, request.bytes);
+    if (request.waitingCost > 0) this.#services.requests?.add(this, request.apiKey, request.waitingCost);
     answer.then(
       (value) => this.#answerLater(request, () => value),
       (error: unknown) => this.#answerLater(request, () => this.#services.dispatcher.fail(request, error)),
@@ -324,6 +390,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   }
 
   #answerLater(request: InFlightRequest, answer: () => object | undefined): void {
+    if (request.waitingCost > 0) this.#services.requests?.add(this, request.apiKey, -request.waitingCost);
     try {
       const value = this.#settle(request, answer);
       if (this.#closed) return this.#pipeline.answer(request, undefined);
@@ -454,6 +521,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   sweep(now: MonotonicMs): void {
     if (this.#closed) return;
     const { idleMs, limits } = this.#services;
+    if (this.#unsent !== undefined && this.#unsent.heldBytes > 0) this.#unsent.measure();
     const queuedBytes = this.#stream.queuedBytes();
     if (queuedBytes < this.#queuedBytesSeen) this.#activeAt = now;
     this.#queuedBytesSeen = queuedBytes;
@@ -521,6 +589,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.sasl?.close();
     this.#pipeline.abandon();
     this.#sender.close();
+    if (this.#unsent !== undefined) this.#services.responses?.close(this.#unsent);
     for (const callback of this.#whenClosed ?? []) callback();
     this.#services.observer.onConnectionEnd(this.listenerName, reason);
     this.#onGone(this);

@@ -50,6 +50,8 @@ export class InFlightRequest implements RequestContext {
   slicer: RequestSlicer | undefined;
   slicedMs: number | undefined;
   givesWay = false;
+  /** Its charge in the budget for requests, while it waits. */
+  waitingCost = 0;
   respondNow: (() => void) | undefined;
   /** Set if the request is sampled; ends with the response. */
   span: Span | undefined;

@@ -14,6 +14,7 @@ export class LargeFrame implements SlicedRequest {
   slicedMs: number | undefined;
   /** Undefined until it is decoded. */
   request: InFlightRequest | undefined;
+  onRelease: (() => void) | undefined;
   readonly #dispatcher: Dispatcher;
   readonly #frame: Frame;
   #isReleased = false;
@@ -45,6 +46,7 @@ export class LargeFrame implements SlicedRequest {
 
   release(): void {
     this.#isReleased = true;
+    this.onRelease?.();
     this.#frame.chunk?.release();
   }
 }

@@ -7,6 +7,7 @@ import type { TurnBudget } from '../../../common/port/turn-budget.ts';
 import type { Writer } from '../../../common/protocol/writer.ts';
 import { type Dispatcher, elementsAtOnce } from '../dispatch.ts';
 import type { InFlightRequest } from './in-flight-request.ts';
+import { smallResponseBytes, type UnsentAccount } from './unsent-account.ts';
 import type { WriterPool } from './writer-pool.ts';
 import type { Steps } from '../../../common/protocol/steps/steps.ts';
 import type { StreamPart } from '../../../common/port/file-ranges.ts';
@@ -16,6 +17,7 @@ export interface ResponseSenderOptions {
   readonly stream: Stream;
   readonly dispatcher: Dispatcher;
   readonly writers: WriterPool;
+  readonly account?: () => UnsentAccount | undefined;
   /** Called after bytes were sent. */
   readonly onSent: () => void;
   /** A large response is complete, and waits for `flush`. */
@@ -29,6 +31,8 @@ export class ResponseSender {
   /** Complete responses from before a failed encoding. They are sent before the content of the writer. */
   #parts: StreamPart[] = [];
   #partsBytes = 0;
+  /** Encoded bytes that the account does not know yet. */
+  #uncountedBytes = 0;
   /** Requests in the writer that have `afterSend` callbacks. */
   #awaitingSend: InFlightRequest[] = [];
   /** The request whose response is encoded in slices. */
@@ -114,8 +118,13 @@ export class ResponseSender {
     const requests = this.#awaitingSend;
     const earlier = this.#parts;
     const isUsual = earlier.length === 0 && !writer.hasRanges;
+    const bytes = this.#uncountedBytes + this.#partsBytes + writer.length;
+    this.#uncountedBytes = bytes < smallResponseBytes ? bytes : 0;
+    const account = bytes < smallResponseBytes ? undefined : this.#options.account?.();
+    account?.onWrite(bytes);
     this.#reset();
     const done = (): void => {
+      account?.onWritten(bytes);
       this.#options.writers.give(writer);
       for (const request of requests) request.finish();
       this.#options.onSent();

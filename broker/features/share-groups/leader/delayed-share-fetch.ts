@@ -8,6 +8,7 @@
 
 import { releaseChunks } from '../../../../common/base/chunk.ts';
 import { monotonicAdd } from '../../../../common/base/brand.ts';
+import { memoryOf, type ResponseRoom } from '../../../host/replication/read/response-room.ts';
 import type { Waiter } from '../../../host/replication/request-deadlines.ts';
 import { type FetchBudget, FetchedRecords } from './fetched-records.ts';
 import type { SharePartitionLeader, ShareWaiter } from './share-partition-leader.ts';
@@ -22,6 +23,7 @@ export interface ShareFetchTerms {
   readonly maxRecords: number;
   /** True in the acquire mode `record_limit`: the member gets at most `maxRecords` records. */
   readonly isExact: boolean;
+  readonly room?: ResponseRoom | undefined;
 }
 
 export class DelayedShareFetch implements Waiter, ShareWaiter {
@@ -64,6 +66,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
       if (isLast) await this.#acquire(this.#partitions);
       else if (this.#hasMinBytes()) await this.#acquire(this.#takeChanged());
       else this.#changed.clear();
+      this.#terms.room?.hold(this.#results.values().reduce((sum, one) => sum + memoryOf(one), 0));
       if (isLast || this.#results.size > 0) break;
       this.#deadlineSlot ??= deadlines.add(this, deadline);
       if (this.#changed.size === 0 && !this.#isDue)
@@ -88,15 +91,28 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
   }
 
   #hasMinBytes(): boolean {
-    const { owner, minBytes, maxBytes } = this.#terms;
+    const { minBytes, maxBytes } = this.#terms;
     if (minBytes <= 1) return true;
-    const bytes = this.#partitions.reduce((sum, one) => sum + (one.driverFor(owner)?.readyBytes ?? 0), 0);
-    return bytes >= Math.min(minBytes, maxBytes);
+    return this.#readyBytes() >= Math.min(minBytes, maxBytes);
+  }
+
+  #readyBytes(): number {
+    const { owner } = this.#terms;
+    return this.#partitions.reduce((sum, one) => sum + (one.driverFor(owner)?.readyBytes ?? 0), 0);
   }
 
   async #acquire(partitions: Iterable<SharePartitionLeader>): Promise<void> {
-    const { owner, isExact } = this.#terms;
+    const { owner, isExact, room, maxBytes } = this.#terms;
     const budget = this.#budget;
+    if (room !== undefined && budget.records > 0 && budget.bytes > 0 && !budget.isCancelled) {
+      const granted = room.take(maxBytes, () => ({
+        bytes: Math.min(maxBytes, this.#readyBytes()),
+        isOld: true,
+      }));
+      budget.bytes = granted instanceof Promise ? await granted : granted;
+      this.#isDue ||= budget.bytes === 0;
+    }
+    const grantedBytes = budget.bytes;
     for (const partition of partitions) {
       if (budget.records <= 0 || budget.bytes <= 0) return;
       const driver = partition.driverFor(owner);
@@ -104,10 +120,14 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
       const terms = { owner, members: partition.memberCount, recordsMax: budget.records, isExact };
       // `fill` locks ready records into `fetched`. It returns a promise while it waits for the disk, and is then called again.
       const fetched = new FetchedRecords(terms, budget);
-      for (let read = driver.fill(fetched); read !== undefined; read = driver.fill(fetched)) await read;
+      for (let read = driver.fill(fetched); read !== undefined; read = driver.fill(fetched)) {
+        room?.hold(grantedBytes);
+        await read;
+      }
       if (fetched.claim.size === 0 && !fetched.hasFailed) continue;
       budget.records -= fetched.claim.size;
       this.#results.set(partition, fetched);
+      room?.hold(grantedBytes - budget.bytes);
       this.#drivers.set(partition, driver);
     }
   }

@@ -23,6 +23,7 @@
 //
 // `docs/internals/share-groups.md` has the invariants and the reasons for this design.
 
+import type { ResponseRoom } from '../../../host/replication/read/response-room.ts';
 import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
@@ -62,6 +63,7 @@ type AcknowledgingRequest = Pick<ShareAcknowledgeRequest, 'shareSessionEpoch' | 
 export interface ShareFetchCall {
   readonly mayRead: MayRead;
   readonly maxBytes: number;
+  readonly room?: ResponseRoom | undefined;
   /** True in the acquire mode `record_limit`: the member gets at most `maxRecords` records. */
   readonly isExact: boolean;
   /** Calls back if the connection of the request closes. */
@@ -180,7 +182,7 @@ export class ShareLeader {
   async #acquire(
     session: ShareSession,
     { maxWaitMs, minBytes, maxRecords }: ShareFetchRequest,
-    { mayRead, maxBytes, isExact, onClose }: ShareFetchCall,
+    { mayRead, maxBytes, isExact, onClose, room }: ShareFetchCall,
     outcomes: PartitionOutcomes,
   ): Promise<void> {
     // The results of acknowledgements must not wait for a long poll.
@@ -195,7 +197,7 @@ export class ShareLeader {
       joins.set(one, joined);
     }
     const partitions = [...joins.values()].filter((joined) => joined instanceof SharePartitionLeader);
-    const terms = { owner: session.owner, maxWaitMs: waitMs, minBytes, maxBytes, maxRecords, isExact };
+    const terms = { owner: session.owner, maxWaitMs: waitMs, minBytes, maxBytes, maxRecords, isExact, room };
     const fetch = new DelayedShareFetch(this.#dependencies, partitions, terms);
     const cancel = (): void => fetch.cancel();
     // A session has one fetch at a time, so this one ends the previous one.

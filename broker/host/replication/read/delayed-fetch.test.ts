@@ -19,14 +19,9 @@ import { attribute, batchHeaderBytes } from '../../../../common/protocol/record-
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
 import { RequestDeadlines } from '../request-deadlines.ts';
 import { ConsumerReads } from './consumer-reads.ts';
-import {
-  DelayedFetch,
-  type FetchOptions,
-  type FetchResult,
-  type FetchTarget,
-  releaseAll,
-} from './delayed-fetch.ts';
+import { DelayedFetch, type FetchResult, type FetchTarget, releaseAll } from './delayed-fetch.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
+import type { FetchOptions } from './fetch-options.ts';
 import { ReadPath } from './read-path.ts';
 import { Replica } from '../replica.ts';
 

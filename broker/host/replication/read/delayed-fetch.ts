@@ -14,7 +14,9 @@ import type { Clock } from '../../../../common/port/clock.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import type { RequestDeadlines, Waiter } from '../request-deadlines.ts';
-import type { ConsumerReads, ConsumerTarget } from './consumer-reads.ts';
+import type { ConsumerTarget } from './consumer-reads.ts';
+import type { FetchOptions } from './fetch-options.ts';
+import { readWithin, type Unread } from './response-room.ts';
 import type { FetchWaiter, PendingFetches } from './pending-fetches.ts';
 import { reportReadFailure } from './read-failure.ts';
 import type { DownloadState, ReadPath } from './read-path.ts';
@@ -82,24 +84,6 @@ export interface FetchResult {
   /** Transactions whose records the reader must skip. Empty unless it wants committed records only. */
   readonly aborted: readonly AbortedTxn[];
 }
-
-export interface FetchOptions {
-  readonly minBytes: number;
-  readonly maxBytes: number;
-  readonly maxWaitMs: number;
-  readonly reader: FetchReader;
-  /** The reader also gets the records that an order barrier withholds. */
-  readonly passesBarrier?: boolean;
-  /** Without it, the reader also gets the empty batches of the log. */
-  readonly consumerReads?: ConsumerReads | undefined;
-  /** The results may have ranges of files in place of bytes. */
-  readonly takesFileRanges?: boolean;
-  /** A fetch that has no records waits at least so long for a download from the bucket. */
-  readonly remoteWaitMs?: number;
-}
-
-/** `committed` and `uncommitted` are the isolation levels of consumers. Both read only below the high watermark. */
-export type FetchReader = 'committed' | 'uncommitted' | 'follower';
 
 export interface FetchDependencies {
   readonly readPath: ReadPath;
@@ -203,6 +187,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     if (isEnough && (this.#holdMs(bytes) === 0 || this.#holdMs(this.#readable(results)) === 0))
       return results;
     releaseAll(results);
+    this.#options.room?.hold(0);
     this.#availableAtStart = bytes;
     return new Promise((resolve) => {
       this.#resolve = resolve;
@@ -356,6 +341,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
 
   /** The connection is closed: nobody waits for the results. */
   cancel(): void {
+    // A fetch that is still reading must not begin to wait afterwards.
+    this.#options = { ...this.#options, maxWaitMs: 0, remoteWaitMs: 0 };
     if (this.#unpark()) this.#resolve?.(this.#targets.map(() => failed('not-leader')));
   }
 
@@ -378,8 +365,30 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   }
 
   #readAll(): FetchResult[] | Promise<FetchResult[]> {
-    let left = this.#options.maxBytes;
-    let any = false;
+    const { room, maxBytes } = this.#options;
+    if (room === undefined) return this.#readUpTo(maxBytes, true);
+    return readWithin(room, {
+      maxBytes,
+      unread: () => this.#unread(),
+      read: (bytes, minOneBatch) => this.#readUpTo(bytes, minOneBatch),
+    });
+  }
+
+  #unread(): Unread[] {
+    const unread: Unread[] = [];
+    for (const target of this.#targets) {
+      const { partition, fetchOffset: offset, maxBytes } = target;
+      const { log } = partition.stored;
+      if (partition.hasEnded || log.closed || offset < log.logStartOffset) continue;
+      const limitOffset = this.#limit(target);
+      if (offset < limitOffset) unread.push({ log, offset, limitOffset, maxBytes });
+    }
+    return unread;
+  }
+
+  #readUpTo(maxBytes: number, minOneBatch: boolean): FetchResult[] | Promise<FetchResult[]> {
+    let left = maxBytes;
+    let any = !minOneBatch;
     let cold = false;
     const results: (FetchResult | Promise<FetchResult>)[] = [];
     const { readsBatchOfEach = false } = this.#dependencies;

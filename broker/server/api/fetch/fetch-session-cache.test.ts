@@ -18,6 +18,8 @@ import {
   type FetchSessionLimits,
   noSession,
 } from './fetch-session-cache.ts';
+import { Budget } from '../../../budget/budget.ts';
+import { clientKey } from '../../../budget/client-key.ts';
 
 const limits: FetchSessionLimits = { sessionsMax: 2, partitionsMax: 10, evictIdleMs: 1000 };
 const byName = { usesTopicIds: false, follower: undefined };
@@ -192,4 +194,20 @@ test('distinguishes topics by id when the request has no names', () => {
   assert.ok(typeof given !== 'string');
   assert.equal(given.watched.length, 2);
   assert.equal(cache.partitions, 2);
+});
+
+test('a client that leaks sessions is refused before the budget is full, and another client is not', () => {
+  const budget = new Budget(() => 100_000);
+  let id = 0;
+  const cache = new FetchSessionCache({ ...limits, sessionsMax: 999, partitionsMax: 999 }, () => ++id, budget);
+  const opens = (address: string): boolean => {
+    const owner = { ...byName, client: clientKey(address) };
+    return (cache.plan(ask({ epoch: 0, partitions: [0, 1] }), owner, monotonicMs(0)) as FetchPlan).session !== undefined;
+  };
+  while (opens('192.0.2.1')) assert.ok(budget.used < budget.limit);
+  assert.equal(budget.measures.refused, 1);
+  assert.ok(opens('192.0.2.2'));
+  assert.equal(cache.plan(ask({ id: 1, epoch: 1, partitions: [2] }), byName, monotonicMs(0)), 'session-not-found');
+  while (id > 0) cache.drop(id--);
+  assert.deepEqual([budget.used, budget.largest(1)], [0, []]);
 });

@@ -5,6 +5,8 @@
 // that one was idle for at least `evictIdleMs`. A follower always gets a session, because it may fetch thousands of partitions.
 
 import type { MonotonicMs } from '../../../../common/base/brand.ts';
+import { Budget } from '../../../budget/budget.ts';
+import { type ClientKey, unknownClient } from '../../../budget/client-key.ts';
 import { topicNameLengthMax } from '../../../core/metadata/topic-name.ts';
 import type { FetchRequest } from '../../../../common/protocol/generated/fetch.ts';
 import { FetchSession, type FetchSessionOwner } from './fetch-session.ts';
@@ -28,6 +30,10 @@ export interface FetchSessionLimits {
   readonly evictIdleMs: number;
 }
 
+const sessionBytes = 1_500;
+const partitionBytes = 400;
+const costOf = (partitions: number): number => sessionBytes + partitions * partitionBytes;
+
 const finalEpoch = -1;
 const initialEpoch = 0;
 export const noSession = 0;
@@ -44,13 +50,15 @@ const hasLongName = ({ topics }: FetchRequest): boolean =>
 
 export class FetchSessionCache {
   readonly #limits: FetchSessionLimits;
+  readonly #budget: Budget;
   readonly #nextId: () => number;
   /** In order of last use, oldest first. */
   readonly #sessions = new Map<number, FetchSession>();
   #partitions = 0;
 
   /** `random` returns 32 random bits. */
-  constructor(limits: FetchSessionLimits, random: () => number) {
+  constructor(limits: FetchSessionLimits, random: () => number, budget: Budget = new Budget()) {
+    this.#budget = budget;
     this.#limits = limits;
     this.#nextId = () => {
       for (;;) {
@@ -88,10 +96,12 @@ export class FetchSessionCache {
     if (session.owner.usesTopicIds !== owner.usesTopicIds) return 'topic-id-error';
     if (session.epoch !== sessionEpoch) return 'invalid-epoch';
     session.onRights(rightsVersion);
+    const before = this.#partitions;
     const watched = this.#use(session, request, now);
+    const isRefused = this.#partitions > before && this.#budget.admit(0, session.charged) === 'refuse';
     // Partitions that are added later count too. A session that exceeds the limit is dropped.
     if (
-      (this.#partitions > this.#limits.partitionsMax && owner.follower === undefined) ||
+      ((isRefused || this.#partitions > this.#limits.partitionsMax) && owner.follower === undefined) ||
       hasLongName(request)
     ) {
       this.drop(sessionId);
@@ -102,10 +112,16 @@ export class FetchSessionCache {
 
   #open(request: FetchRequest, owner: FetchSessionOwner, now: MonotonicMs): FetchPlan {
     const count = request.topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
+    const { client = unknownClient } = owner;
     const hasRoom =
-      count > 0 && !hasLongName(request) && (this.#makeRoom(count, now) || owner.follower !== undefined);
+      count > 0 &&
+      !hasLongName(request) &&
+      (this.#makeRoom(count, now, client) || owner.follower !== undefined);
+    if (!hasRoom && this.#budget.admit(costOf(count), client) === 'refuse')
+      this.#budget.note('refused', client);
     if (!hasRoom) return withoutSession(request);
     const session = new FetchSession(this.#nextId(), owner);
+    session.charged = this.#budget.charge(costOf(0), client);
     // A new session has nothing to forget.
     const watched = this.#use(session, { ...request, forgottenTopicsData: [] }, now);
     return { session, watched, incremental: false };
@@ -116,13 +132,16 @@ export class FetchSessionCache {
     this.#sessions.set(session.id, session);
     const before = session.size;
     const watched = session.onRequest(request, now);
-    this.#partitions += session.size - before;
+    const added = session.size - before;
+    this.#partitions += added;
+    if (added !== 0) this.#budget.charge(added * partitionBytes, session.charged);
     return watched;
   }
 
   /** Returns false if the cache is full. The client then names all partitions in each request. */
-  #makeRoom(partitions: number, now: MonotonicMs): boolean {
+  #makeRoom(partitions: number, now: MonotonicMs, client: ClientKey): boolean {
     const fits = (): boolean =>
+      this.#budget.admit(costOf(partitions), client) !== 'refuse' &&
       this.#sessions.size < this.#limits.sessionsMax &&
       this.#partitions + partitions <= this.#limits.partitionsMax;
     for (const session of this.#sessions.values()) {
@@ -138,6 +157,7 @@ export class FetchSessionCache {
     if (session === undefined) return;
     this.#sessions.delete(id);
     this.#partitions -= session.size;
+    this.#budget.release(costOf(session.size), session.charged);
     session.close();
   }
 }

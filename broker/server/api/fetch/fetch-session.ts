@@ -5,7 +5,12 @@
 // nothing. A partition becomes active again when it changes, or when a request names it.
 
 import type { BrokerId, MonotonicMs } from '../../../../common/base/brand.ts';
-import type { IdleTargets, ReadablePartition } from '../../../host/replication/read/delayed-fetch.ts';
+import type {
+  FetchResult,
+  IdleTargets,
+  ReadablePartition,
+} from '../../../host/replication/read/delayed-fetch.ts';
+import type { ClientKey } from '../../../budget/client-key.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { FetchWaiter } from '../../../host/replication/read/pending-fetches.ts';
 import type { FetchRequest } from '../../../../common/protocol/generated/fetch.ts';
@@ -17,6 +22,8 @@ export interface FetchSessionOwner {
   readonly follower: BrokerId | undefined;
   /** Undefined without an authorizer. */
   readonly principal?: string | undefined;
+  /** The client that the budget charges. Only a request that opens a session needs it. */
+  readonly client?: ClientKey | undefined;
 }
 
 interface IdlePartition extends FetchWaiter {
@@ -31,6 +38,8 @@ export class FetchSession implements IdleTargets<WatchedTarget> {
   epoch = 0;
   lastUsed = 0 as MonotonicMs;
   waiter: FetchWaiter | undefined;
+  /** Its account in the budget. */
+  charged: ClientKey | undefined;
   /** By the id or name of the topic, and by index. */
   readonly #topics = new Map<string, Map<number, WatchedPartition>>();
   /** In the order in which they are read. */
@@ -154,4 +163,17 @@ export class FetchSession implements IdleTargets<WatchedTarget> {
   #activateAll(): void {
     for (const watched of this.#idle.keys()) this.#activate(watched);
   }
+}
+
+/** Tells the session which partitions its next fetch reads last, and which it may skip. */
+export function prepareNext(
+  session: FetchSession,
+  targets: readonly WatchedTarget[],
+  results: readonly FetchResult[],
+): void {
+  targets.forEach((target, index) => {
+    const { read, fault, divergingEpoch } = results[index]!;
+    if (read.bytes > 0) session.onServed(target.watched);
+    else if (fault === undefined && divergingEpoch === undefined) session.onNothingRead(target);
+  });
 }

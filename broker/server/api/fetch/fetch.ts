@@ -40,8 +40,14 @@ import {
   fetchApi,
   fetchResponse,
 } from '../../../../common/protocol/generated/fetch.ts';
-import { type FetchPlan, type FetchSessionCache, noSession } from './fetch-session-cache.ts';
-import type { FetchSession } from './fetch-session.ts';
+import {
+  type FetchPlan,
+  type FetchSessionCache,
+  noSession,
+  type SessionFault,
+} from './fetch-session-cache.ts';
+import { clientOfRequest } from '../../../budget/client-key.ts';
+import { prepareNext } from './fetch-session.ts';
 import type { RequestContext } from '../../request-context.ts';
 import type { WatchedPartition, WatchedTarget } from './watched-partition.ts';
 import { CurrentLeaders, unknownLeader } from '../current-leaders.ts';
@@ -61,7 +67,7 @@ export interface FetchHandlerDependencies extends FetchDependencies {
   readonly replicas: ReplicaManager;
   readonly sessions: FetchSessionCache;
   /** Maximum of record bytes in one response, whatever the request allows (`fetch.max.bytes`). */
-  readonly maxBytes: () => number;
+  readonly maxBytes: (isFollower?: boolean) => number;
   /** `remote.fetch.max.wait.ms`. */
   readonly remoteWaitMs: () => number;
   readonly observer: FetchObserver;
@@ -121,17 +127,10 @@ export class FetchHandler {
 
   handle(request: FetchRequest, context: RequestContext): Answer<FetchResponse> {
     const usesTopicIds = context.apiVersion >= topicIdVersion;
-    const { sessions, clock, replicas, readsBatchOfEach = false } = this.#dependencies;
+    const { sessions, replicas, readsBatchOfEach = false } = this.#dependencies;
     const follower = followerOf(request);
     const isCopy = follower === undefined && isCopyFetch(request);
-    const isBroker = follower !== undefined && replicas.brokers.has(follower.id);
-    const { access } = context;
-    const owner = {
-      usesTopicIds,
-      follower: isBroker ? follower.id : undefined,
-      principal: access?.principal,
-    };
-    const plan = sessions.plan(request, owner, clock.monotonic(), access?.version);
+    const plan = this.#plan(request, context, follower);
     if (typeof plan === 'string') return fetchResponse({ errorCode: sessionCodeOf[plan] });
     const { session } = plan;
     const epoch = session?.epoch;
@@ -143,17 +142,19 @@ export class FetchHandler {
     const heldMs =
       follower === undefined ? Infinity : holdThrottled(follower, targets, replicas.leaderThrottle);
     const reads = context.apiVersion === kafkaGoVersion ? this.#kafkaGoReads : this.#reads;
+    const bytesMax = this.#dependencies.maxBytes(follower !== undefined);
     const fetch = new DelayedFetch(
       targets,
       {
         minBytes: request.minBytes,
-        maxBytes: Math.max(0, Math.min(request.maxBytes, this.#dependencies.maxBytes())),
+        maxBytes: Math.max(0, Math.min(request.maxBytes, bytesMax)),
         maxWaitMs: outcomes.size > targets.length ? 0 : Math.min(request.maxWaitMs, heldMs),
         remoteWaitMs:
           follower === undefined && outcomes.size <= targets.length ? this.#dependencies.remoteWaitMs() : 0,
         reader: follower !== undefined ? 'follower' : committedOnly(request) ? 'committed' : 'uncommitted',
         passesBarrier: isCopy,
         consumerReads: follower !== undefined || isCopy || readsBatchOfEach ? undefined : reads,
+        room: follower === undefined ? context.connection.roomFor?.(context) : undefined,
         takesFileRanges: context.connection.sendsFiles === true && !readsBatchOfEach,
       },
       this.#dependencies,
@@ -189,6 +190,24 @@ export class FetchHandler {
       if (session !== undefined) sessions.drop(session.id);
     });
     return results.then(finish);
+  }
+
+  #plan(
+    request: FetchRequest,
+    context: RequestContext,
+    follower?: FetchingFollower,
+  ): FetchPlan | SessionFault {
+    const { sessions, clock, replicas } = this.#dependencies;
+    const isBroker = follower !== undefined && replicas.brokers.has(follower.id);
+    context.connection.isFollower = isBroker;
+    const { access } = context;
+    const owner = {
+      usesTopicIds: context.apiVersion >= topicIdVersion,
+      follower: isBroker ? follower.id : undefined,
+      principal: access?.principal,
+      client: request.sessionEpoch === 0 ? clientOfRequest(context) : undefined,
+    };
+    return sessions.plan(request, owner, clock.monotonic(), access?.version);
   }
 
   #tagsOf(
@@ -405,19 +424,6 @@ function sendToNearest(rack: string, target: WatchedTarget, outcomes: Outcomes):
   partition.fetches.answerFollowers();
   outcomes.set(watched, { code: errorCode.NONE, result: unreadResult(partition), nearest });
   return true;
-}
-
-/** Tells the session which partitions its next fetch reads last, and which it may skip. */
-function prepareNext(
-  session: FetchSession,
-  targets: readonly WatchedTarget[],
-  results: readonly FetchResult[],
-): void {
-  targets.forEach((target, index) => {
-    const { read, fault, divergingEpoch } = results[index]!;
-    if (read.bytes > 0) session.onServed(target.watched);
-    else if (fault === undefined && divergingEpoch === undefined) session.onNothingRead(target);
-  });
 }
 
 const committedOnly = ({ isolationLevel }: FetchRequest): boolean => isolationLevel === 1;

@@ -1,0 +1,135 @@
+// Divides the budget for requests (docs/internals/budgets.md). Produce requests that wait may take half of it, and Fetch
+// requests that wait a quarter. Frames that are incomplete or queued get the rest.
+//
+// No other request waits here: the members of a group wait for each other's requests.
+
+import type { Tasks } from '../../../common/flow/tasks.ts';
+import type { Frame } from '../../../common/peer/frame-assembler.ts';
+import { connectionLimits } from '../../../common/peer/limits.ts';
+import { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import { apiKey } from '../../../common/protocol/api-keys.ts';
+import { Reader } from '../../../common/protocol/reader.ts';
+import type { Budget } from '../../budget/budget.ts';
+import { pressureCheckMs, pressureChecks } from './pressure-checks.ts';
+import type { ChargedConnection } from './unsent-account.ts';
+
+/** A connection gets so much without a wait. */
+const smallRequestBytes = 64 << 10;
+/** The objects of one Produce request. */
+const produceOverheadBytes = 1_024;
+/** A partition has about 30 bytes in a Fetch request, and 600 while that request waits. */
+const fetchFactor = 20;
+/** Under pressure, a large fetch waits only this long for records. */
+const fetchWaitMs = 500;
+export const frozenSenderMs = 2_000;
+const clientIdPosition = 8;
+
+export interface RequestingConnection extends ChargedConnection {
+  /** The memory of its requests that have started and have no response. Only `RequestMemory` changes it. */
+  waitingBytes: number;
+  readonly receivedBytes: number;
+  /** Infinity unless the broker waits for the rest of a frame. */
+  readonly silentSince: number;
+  /** Answers a fetch that has arrived before this time. */
+  endWait(receivedBefore: number): void;
+  retry(): void;
+}
+
+/** Returns 0 for a request that is not counted. */
+export function waitingCost(key: number | undefined, frameBytes: number): number {
+  if (key === apiKey.Produce) return frameBytes + produceOverheadBytes;
+  return key === apiKey.Fetch && frameBytes * fetchFactor > smallRequestBytes ? frameBytes * fetchFactor : 0;
+}
+
+/** The replica id is at the end of a request, and it is the decoding that takes the memory. */
+const isFromBroker = ({ bytes, start, end }: Frame): boolean =>
+  /^broker-\d+-/.test(new Reader(bytes, start + clientIdPosition, end).stringOrNull() ?? '');
+
+export class RequestMemory {
+  readonly frames: ReceiveBudget;
+  /** While it is false, each request may start. */
+  isTight = false;
+  /** While frames are short of memory, connections receive into it. So they wait, and are not closed for what has arrived. */
+  smallBuffer: Uint8Array | undefined;
+  readonly #budget: Budget;
+  readonly #connections: () => Iterable<RequestingConnection>;
+  readonly #clock: Clock;
+  readonly #checkSoon: () => void;
+  readonly #delayed = new Set<RequestingConnection>();
+  #produceBytes = 0;
+  #fetchBytes = 0;
+  #checkedAt = 0;
+
+  constructor(budget: Budget, connections: () => Iterable<RequestingConnection>, clock: Clock, tasks: Tasks) {
+    this.#budget = budget;
+    this.#connections = connections;
+    this.#clock = clock;
+    this.#checkSoon = pressureChecks(tasks, () => this.#check());
+    this.frames = new ReceiveBudget(connectionLimits.receiveBudgetBytes, smallRequestBytes, {
+      bytesMax: () => Math.max(budget.limit / 4, budget.limit - this.#produceBytes - this.#fetchBytes),
+      onChange: (bytes) => (bytes > 0 ? void budget.charge(bytes) : budget.release(-bytes)),
+      onShortage: () => {
+ this.smallBuffer ??= new Uint8Array(smallRequestBytes / 2);
+ this.#checkSoon();
+},
+    });
+    budget.holderSources.add(() =>
+      [...connections()]
+        .filter((one) => one.waitingBytes + one.receivedBytes > 0)
+        .map((one) => ({ client: one.clientKey, amount: one.waitingBytes + one.receivedBytes })),
+    );
+  }
+
+  /** A negative `cost` releases the memory. */
+  add(connection: RequestingConnection, key: number | undefined, cost: number): void {
+    connection.waitingBytes += cost;
+    if (key === apiKey.Produce) this.#produceBytes += cost;
+    else this.#fetchBytes += cost;
+    if (cost > 0) this.#budget.charge(cost);
+    else this.#budget.release(-cost);
+    const bytes = this.#produceBytes + this.#fetchBytes;
+    this.isTight = bytes > 4 * smallRequestBytes && bytes >= this.#budget.limit / 4;
+  }
+
+  /** After false, the connection gets `retry`. */
+  mayStart(connection: RequestingConnection, key: number | undefined, frame: Frame): boolean {
+    const cost = waitingCost(key, frame.end - frame.start);
+    if (cost === 0 || connection.waitingBytes + cost <= smallRequestBytes) return true;
+    const { limit } = this.#budget;
+    const hasRoom =
+      key === apiKey.Produce
+        ? this.#produceBytes < limit / (connection.waitingBytes > 0 ? 4 : 2)
+        : this.#fetchBytes < limit / 4 || isFromBroker(frame);
+    if (hasRoom) return true;
+    this.#delayed.add(connection);
+    this.#checkSoon();
+    return false;
+  }
+
+  #check(): boolean {
+    const now = this.#clock.monotonic();
+    // After a pause of this process, the bytes of the clients are still in the kernel.
+    const isOnTime = now - this.#checkedAt < 10 * pressureCheckMs;
+    this.#checkedAt = now;
+    if (isOnTime && this.frames.isShort) this.#closeFrozen(now);
+    const delayed = [...this.#delayed];
+    this.#delayed.clear();
+    for (const connection of delayed) connection.retry();
+    const [longest] = this.#delayed;
+    if (longest !== undefined) this.#budget.note('slowed', longest.clientKey);
+    if (longest !== undefined && this.#fetchBytes >= this.#budget.limit / 4)
+      for (const one of this.#connections()) if (one.waitingBytes > 0) one.endWait(now - fetchWaitMs);
+    if (!this.frames.isShort) this.smallBuffer = undefined;
+    return this.frames.isShort;
+  }
+
+  #closeFrozen(now: number): void {
+    const frozen = [...this.#connections()].filter(({ silentSince }) => now - silentSince >= frozenSenderMs);
+    for (const connection of frozen.sort((a, b) => a.silentSince - b.silentSince)) {
+      if (!this.frames.isShort) return;
+      this.#budget.note('closed', connection.clientKey);
+      connection.closeFrozen('the client does not send the rest of its request, and its memory is needed');
+    }
+  }
+}
