@@ -70,9 +70,9 @@ export class RequestMemory {
       bytesMax: () => Math.max(budget.limit / 4, budget.limit - this.#produceBytes - this.#fetchBytes),
       onChange: (bytes) => (bytes > 0 ? void budget.charge(bytes) : budget.release(-bytes)),
       onShortage: () => {
- this.smallBuffer ??= new Uint8Array(smallRequestBytes / 2);
- this.#checkSoon();
-},
+        this.smallBuffer ??= new Uint8Array(smallRequestBytes / 2);
+        this.#checkSoon();
+      },
     });
     budget.holderSources.add(() =>
       [...connections()]

@@ -50,9 +50,9 @@ export class UnsentAccount {
   addRead(bytes: number): void {
     this.#readBytes += bytes;
     if (bytes > 0) {
- this.#hasReadSinceWrite = true;
- this.hasOtherResponse = false;
-}
+      this.#hasReadSinceWrite = true;
+      this.hasOtherResponse = false;
+    }
     this.#update();
   }
 

@@ -28,7 +28,9 @@ test('frozen readers with and without TLS end no broker, hold little in the kern
       assert.ok(bytes > 0 && bytes < 48 << 20, `${bytes} bytes in the kernel`);
   }
   await until('each broker closes a frozen reader', () =>
-    cluster.brokers.every(({ peer }) => readFileSync(peer.logFile, 'utf8').includes('does not read its responses')),
+    cluster.brokers.every(({ peer }) =>
+      readFileSync(peer.logFile, 'utf8').includes('does not read its responses'),
+    ),
   );
   await cluster.assertUnharmed();
 });

@@ -9,7 +9,11 @@ import { frozenSenderMs } from '../../../broker/server/connection/request-memory
 import { frozenReaderMs } from '../../../broker/server/connection/response-memory.ts';
 import type { Stream, StreamHandler } from '../../../common/port/network.ts';
 import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
-import { metadataApi, metadataRequest, metadataRequestTopic } from '../../../common/protocol/generated/metadata.ts';
+import {
+  metadataApi,
+  metadataRequest,
+  metadataRequestTopic,
+} from '../../../common/protocol/generated/metadata.ts';
 import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
@@ -21,7 +25,8 @@ import { brokerPort } from '../world/sim-broker.ts';
 import { rawClientAt } from '../world/sim-request.ts';
 
 const limit = 4 << 20;
-const batchOfBytes = (bytes: number): Uint8Array => batchOf([record(new Uint8Array(bytes), { timestamp: -1 })]);
+const batchOfBytes = (bytes: number): Uint8Array =>
+  batchOf([record(new Uint8Array(bytes), { timestamp: -1 })]);
 const batch = batchOfBytes(200_000);
 const zeros = (length: number): number[] => Array.from({ length }, () => 0);
 
@@ -103,22 +108,26 @@ function story(
 }
 
 for (const version of [2, 12])
-  story('responses', `frozen readers of version ${version} are named and closed, and others go on`, async (bench, budget) => {
-    const { cluster, world, good } = bench;
-    await bench.openMany(40, largeFetch(version), true);
-    await world.sleep(1_000);
-    assert.equal(nameOfClient(budget.largest(1)[0]!.client).clientId, 'faulty');
-    await assertWithin(cluster, 100, good.produce('large', batch));
-    await assertWithin(cluster, 100, good.fetch('small'));
-    const reader = await bench.open(largeFetch());
-    await world.sleep(400);
-    reader.send(largeFetch());
-    await world.sleep(100);
-    assert.ok(reader.receivedBytes > batch.length, 'the second fetch has a batch');
-    assert.equal(budget.measures.closed, 0);
-    await world.sleep(frozenReaderMs);
-    assert.ok(budget.measures.closed > 0 && budget.used < limit / 2);
-  });
+  story(
+    'responses',
+    `frozen readers of version ${version} are named and closed, and others go on`,
+    async (bench, budget) => {
+      const { cluster, world, good } = bench;
+      await bench.openMany(40, largeFetch(version), true);
+      await world.sleep(1_000);
+      assert.equal(nameOfClient(budget.largest(1)[0]!.client).clientId, 'faulty');
+      await assertWithin(cluster, 100, good.produce('large', batch));
+      await assertWithin(cluster, 100, good.fetch('small'));
+      const reader = await bench.open(largeFetch());
+      await world.sleep(400);
+      reader.send(largeFetch());
+      await world.sleep(100);
+      assert.ok(reader.receivedBytes > batch.length, 'the second fetch has a batch');
+      assert.equal(budget.measures.closed, 0);
+      await world.sleep(frozenReaderMs);
+      assert.ok(budget.measures.closed > 0 && budget.used < limit / 2);
+    },
+  );
 
 story('responses', 'a frozen reader stays connected while nobody needs its memory', async (bench, budget) => {
   await bench.open(largeFetch(), true);
@@ -126,47 +135,63 @@ story('responses', 'a frozen reader stays connected while nobody needs its memor
   assert.ok(budget.used > batch.length);
 });
 
-story('responses', 'a slow reader gets its whole response while frozen readers are closed', async (bench, budget) => {
-  const slow = await bench.open(largeFetch(), true);
-  await bench.world.sleep(200);
-  for (const _ of zeros(14)) {
-    await bench.openMany(2, largeFetch(), true);
-    slow.bytesMax = slow.receivedBytes + 50_000;
-    slow.stream.resume();
-    await bench.world.sleep(frozenReaderMs / 2);
-  }
-  assert.ok(budget.measures.closed > 0);
-  assert.ok(slow.receivedBytes > 3 * batch.length, `${slow.receivedBytes} bytes`);
-});
+story(
+  'responses',
+  'a slow reader gets its whole response while frozen readers are closed',
+  async (bench, budget) => {
+    const slow = await bench.open(largeFetch(), true);
+    await bench.world.sleep(200);
+    for (const _ of zeros(14)) {
+      await bench.openMany(2, largeFetch(), true);
+      slow.bytesMax = slow.receivedBytes + 50_000;
+      slow.stream.resume();
+      await bench.world.sleep(frozenReaderMs / 2);
+    }
+    assert.ok(budget.measures.closed > 0);
+    assert.ok(slow.receivedBytes > 3 * batch.length, `${slow.receivedBytes} bytes`);
+  },
+);
 
-story('responses', 'large Metadata responses of frozen clients wait, and that of another client does not', async (bench, budget) => {
-  const topics = zeros(2_100).map((_, at) => metadataRequestTopic({ name: String(at).padEnd(90, 'x') }));
-  const request = metadataRequest({ topics, allowAutoTopicCreation: false });
-  await bench.openMany(12, frameOf(metadataApi, 9, request), true);
-  await bench.world.sleep(1_000);
-  await assertWithin(bench.cluster, 1_000, bench.good.request(metadataApi, 9, request));
-  await bench.world.sleep(frozenReaderMs);
-  assert.ok(budget.measures.closed > 0);
-});
+story(
+  'responses',
+  'large Metadata responses of frozen clients wait, and that of another client does not',
+  async (bench, budget) => {
+    const topics = zeros(2_100).map((_, at) => metadataRequestTopic({ name: String(at).padEnd(90, 'x') }));
+    const request = metadataRequest({ topics, allowAutoTopicCreation: false });
+    await bench.openMany(12, frameOf(metadataApi, 9, request), true);
+    await bench.world.sleep(1_000);
+    await assertWithin(bench.cluster, 1_000, bench.good.request(metadataApi, 9, request));
+    await bench.world.sleep(frozenReaderMs);
+    assert.ok(budget.measures.closed > 0);
+  },
+);
 
-story('requests', 'half-sent requests are closed when another request needs their memory', async (bench, budget) => {
-  const half = frameOf(produceApi, 9, produceOf('large', batch)).subarray(0, 100_000);
-  for (const _ of zeros(20)) await bench.open(half);
-  await bench.world.sleep(100);
-  await assertWithin(bench.cluster, 100, bench.good.produce('small', batchOfBytes(20_000)));
-  await assertWithin(bench.cluster, 3 * frozenSenderMs, bench.good.produce('large', batch));
-  assert.ok(budget.measures.closed > 0);
-});
+story(
+  'requests',
+  'half-sent requests are closed when another request needs their memory',
+  async (bench, budget) => {
+    const half = frameOf(produceApi, 9, produceOf('large', batch)).subarray(0, 100_000);
+    for (const _ of zeros(20)) await bench.open(half);
+    await bench.world.sleep(100);
+    await assertWithin(bench.cluster, 100, bench.good.produce('small', batchOfBytes(20_000)));
+    await assertWithin(bench.cluster, 3 * frozenSenderMs, bench.good.produce('large', batch));
+    assert.ok(budget.measures.closed > 0);
+  },
+);
 
-story('requests', 'pipelined Produce requests wait beside a stalled follower, and all are stored', async (bench) => {
-  const frame = frameOf(produceApi, 9, produceOf('large', batch));
-  bench.cluster.machine(2).pause();
-  await bench.openMany(8, Buffer.concat(zeros(5).map(() => frame)));
-  await bench.world.sleep(500);
-  bench.cluster.machine(2).resume();
-  await bench.world.sleep(2_000);
-  assert.equal(await bench.good.highWatermark('large'), 45);
-});
+story(
+  'requests',
+  'pipelined Produce requests wait beside a stalled follower, and all are stored',
+  async (bench) => {
+    const frame = frameOf(produceApi, 9, produceOf('large', batch));
+    bench.cluster.machine(2).pause();
+    await bench.openMany(8, Buffer.concat(zeros(5).map(() => frame)));
+    await bench.world.sleep(500);
+    bench.cluster.machine(2).resume();
+    await bench.world.sleep(2_000);
+    assert.equal(await bench.good.highWatermark('large'), 45);
+  },
+);
 
 story('requests', 'long fetches with many partitions take turns', async (bench) => {
   const request = fetchOf('small', { offset: 1, minBytes: 1, maxWaitMs: 600_000 });

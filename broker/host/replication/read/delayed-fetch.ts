@@ -218,7 +218,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
    */
   #readable(results: readonly FetchResult[]): number {
     let bytes = 0;
-    for (const [index, { read }] of results.entries()) {
+    for (let index = 0; index < results.length; index++) {
+      const { read } = results[index]!;
       const target = this.#targets[index]!;
       const limit = this.#limit(target);
       if (target.waitOffset > target.fetchOffset && target.waitOffset >= limit) continue;
@@ -355,10 +356,10 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   }
 
   #limit(target: FetchTarget): number {
-    const { partition, fetchOffset, isHeld } = target;
+    const { partition, fetchOffset, waitOffset, isHeld } = target;
     const { reader } = this.#options;
     const { log } = partition.stored;
-    if (isHeld || this.#downloadState(target) === 'running') return fetchOffset;
+    if (isHeld || (log.isRemote(waitOffset) && this.#downloadState(target) === 'running')) return fetchOffset;
     if (reader === 'follower') return log.writtenOffset;
     const end = reader === 'committed' ? partition.lastStableOffset : partition.highWatermark;
     return this.#options.passesBarrier === true ? end : Math.min(end, partition.fetches.withheldFrom);
@@ -401,8 +402,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
         const { log } = target.partition.stored;
         const readBytesMax = Math.max(target.maxBytes, readsBatchOfEach ? log.config.maxMessageBytes : 0);
         left -= Math.min(left, readBytesMax, log.size);
-      } else {
-        any ||= result.read.bytes > 0;
+      } else if (result.read.bytes > 0) {
+        any = true;
         left = this.#hasFilled(target, result.read, left) ? 0 : left - Math.min(left, result.read.bytes);
       }
     }

@@ -199,15 +199,25 @@ test('distinguishes topics by id when the request has no names', () => {
 test('a client that leaks sessions is refused before the budget is full, and another client is not', () => {
   const budget = new Budget(() => 100_000);
   let id = 0;
-  const cache = new FetchSessionCache({ ...limits, sessionsMax: 999, partitionsMax: 999 }, () => ++id, budget);
+  const cache = new FetchSessionCache(
+    { ...limits, sessionsMax: 999, partitionsMax: 999 },
+    () => ++id,
+    budget,
+  );
   const opens = (address: string): boolean => {
     const owner = { ...byName, client: clientKey(address) };
-    return (cache.plan(ask({ epoch: 0, partitions: [0, 1] }), owner, monotonicMs(0)) as FetchPlan).session !== undefined;
+    return (
+      (cache.plan(ask({ epoch: 0, partitions: [0, 1] }), owner, monotonicMs(0)) as FetchPlan).session !==
+      undefined
+    );
   };
   while (opens('192.0.2.1')) assert.ok(budget.used < budget.limit);
   assert.equal(budget.measures.refused, 1);
   assert.ok(opens('192.0.2.2'));
-  assert.equal(cache.plan(ask({ id: 1, epoch: 1, partitions: [2] }), byName, monotonicMs(0)), 'session-not-found');
+  assert.equal(
+    cache.plan(ask({ id: 1, epoch: 1, partitions: [2] }), byName, monotonicMs(0)),
+    'session-not-found',
+  );
   while (id > 0) cache.drop(id--);
   assert.deepEqual([budget.used, budget.largest(1)], [0, []]);
 });

@@ -302,6 +302,7 @@ export class FetchHandler {
     const { observer, replicas, sessions } = this.#dependencies;
     const topics = new Map<string, FetchResponseResponse>();
     const leaders = new CurrentLeaders(replicas.brokers, how.context.connection.listenerName);
+    const byFollower = isFromFollower(how.request);
     const add = (outcome: Outcome | undefined, watched: WatchedPartition): void => {
       assert(outcome !== undefined, 'a partition of a fetch was not read');
       const hasChanged = watched.tell(outcome.result, outcome.tags);
@@ -325,7 +326,7 @@ export class FetchHandler {
       if (outcome.code === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return;
       if (outcome.code !== errorCode.NONE) observer.onFetchFailed(known?.name, outcome.code);
       else if (known !== undefined) {
-        observer.onFetched(known.name, read.bytes, isFromFollower(how.request), sendPathOf(read));
+        observer.onFetched(known.name, read.bytes, byFollower, sendPathOf(read));
         how.context.client?.onRead(known.id, read.bytes, outcome.recordCount ?? recordCountOf(read.parts));
       }
     };
