@@ -117,7 +117,7 @@ for (const version of [2, 12])
       await world.sleep(1_000);
       assert.equal(nameOfClient(budget.largest(1)[0]!.client).clientId, 'faulty');
       await assertWithin(cluster, 100, good.produce('large', batch));
-      await assertWithin(cluster, 100, good.fetch('small'));
+      await assertWithin(cluster, 100, good.fetch('small', {}));
       const reader = await bench.open(largeFetch());
       await world.sleep(400);
       reader.send(largeFetch());
