@@ -243,8 +243,9 @@ export class ClusterNode {
     const tasks = this.#tasks.child('controller');
     const configs = new ConfigCache(owner);
     const forWorkers = { ports: this.#networks.toBrokers, tasks, cluster, quorum, configs };
+    const judge = healthJudge(forWorkers, this.health);
     const controller = new ClusterController({
-      judge: healthJudge(forWorkers, this.health),
+      judge,
       tasks,
       ports: this.#networks.toControllers,
       brokerNetwork: this.#networks.toBrokers.network,
@@ -270,7 +271,7 @@ export class ClusterNode {
         hasSourceFiles: loaded.config.caudalMirrorSourceDir !== '',
       }).start();
     const upkeep = this.#upkeepOf(quorum, configs, tasks);
-    const workers = controllerWorkers(forWorkers);
+    const workers = controllerWorkers(forWorkers, judge);
     const barrier = new ReadBarrier(this.#networks.toControllers, tasks, quorum);
     this.#clusterId = identity.clusterId;
     this.#serve(quorum, controller, { upkeep, clusterId: identity.clusterId });

@@ -35,7 +35,10 @@ export const healthJudge = (
     resign: () => void quorum.resign(),
   });
 
-export function controllerWorkers(options: ControllerWorkersOptions): (ClusterBalancer | LogComparer)[] {
+export function controllerWorkers(
+  options: ControllerWorkersOptions,
+  judge: HealthJudge,
+): (ClusterBalancer | LogComparer)[] {
   const { ports, tasks, cluster, quorum, configs } = options;
   const { publisher: metadata, answersInQuorum } = quorum;
   const id = brokerId(quorum.node.self.id);
@@ -49,6 +52,7 @@ export function controllerWorkers(options: ControllerWorkersOptions): (ClusterBa
     new ClusterBalancer({
       ...shared,
       brokers: peers('balancer'),
+      sick: () => judge.partlyDemoted,
       config: (image) => configs.brokerConfig(image),
     }),
     new LogComparer({ ...shared, configs, calls, answersInQuorum }),

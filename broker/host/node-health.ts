@@ -8,6 +8,7 @@ import {
   type HealthFinding,
   type HealthVerdict,
   isDemotion,
+  isPartialDemotion,
 } from '../core/health/health-verdict.ts';
 
 export interface DiskHealthSource {
@@ -40,6 +41,11 @@ export class NodeHealth {
   /** The committed demotion of this broker. With a stalled disk, its own metadata may not show it. */
   get ownDemotion(): HealthFinding | undefined {
     return this.#verdict.findings.find((finding) => finding.broker === this.#id && isDemotion(finding));
+  }
+
+  /** True if that broker may join only the ISRs that need it. */
+  isPartlyDemoted(id: BrokerId): boolean {
+    return this.#verdict.findings.some((finding) => finding.broker === id && isPartialDemotion(finding));
   }
 
   /** The listener is called after each answered heartbeat. */

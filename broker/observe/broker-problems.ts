@@ -2,7 +2,12 @@
 
 import { type BrokerProblem, refusesWrites } from '../../common/admin-api/broker-problem.ts';
 import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
-import { type FindingOutcome, type HealthFinding, isDemotion } from '../core/health/health-verdict.ts';
+import {
+  type FindingOutcome,
+  type HealthFinding,
+  isCauseGone,
+  isDemotion,
+} from '../core/health/health-verdict.ts';
 import { brokerStateOf } from '../core/metadata/brokers.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import type { NodeHealth } from '../host/node-health.ts';
@@ -58,12 +63,13 @@ const endings: Readonly<Record<FindingOutcome, string>> = {
   needed: '. It is not demoted, because partitions need its replicas.',
   'other-demoted': '. It is not demoted, because another broker is demoted already.',
   reported: '.',
+  'needed-recovering': '. It gets all its roles back when it has been healthy for some time.',
 };
 
 export function brokerProblemOf(finding: HealthFinding): BrokerProblem {
   const { broker, cause, outcome, forMs } = finding;
   const [problem, detail] = wordsOf(finding);
-  const isOver = outcome === 'recovering';
+  const isOver = isCauseGone(finding);
   return {
     broker,
     cause,

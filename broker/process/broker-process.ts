@@ -137,7 +137,13 @@ export class BrokerProcess {
     const here = brokerId(broker.storage.identity.nodeId);
     return [
       () => quorumCheck(quorum.node),
-      catchUpCheck(broker.metadata, here, () => ownSickness(broker, here).some((one) => one.isDemoted)),
+      catchUpCheck(
+        broker.metadata,
+        here,
+        () =>
+          ownSickness(broker, here).some((one) => one.isDemoted) ||
+          broker.health?.isPartlyDemoted(here) === true,
+      ),
       () => sicknessCheck(ownSickness(broker, here)),
     ];
   }

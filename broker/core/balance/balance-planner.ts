@@ -65,6 +65,8 @@ interface Findings {
 }
 
 export class BalancePlanner {
+  /** These brokers are not steady, although they may be in sync. */
+  sick: readonly BrokerId[] = [];
   readonly #presences = new BrokerPresences();
   readonly #repairs = new Repairs();
   /** Earliest time to relieve a disk. Infinity while replicas leave one. */
@@ -81,7 +83,10 @@ export class BalancePlanner {
     this.#presences.observe(brokers, survey.loads, now);
     const steady = new Set(
       [...brokers.keys()].filter(
-        (id) => this.#presences.hasLasted(id, 'in-sync', steadyMs) && !isDraining(image, id),
+        (id) =>
+          this.#presences.hasLasted(id, 'in-sync', steadyMs) &&
+          !isDraining(image, id) &&
+          !this.sick.includes(id),
       ),
     );
     const elections = config.autoLeaderRebalanceEnable

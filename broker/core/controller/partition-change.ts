@@ -53,6 +53,8 @@ export interface WantedChange {
   readonly assignment?: ReplicaAssignment;
   /** True: the first replica shall lead, although another one can. */
   readonly preferredLeader?: boolean;
+  /** This replica shall lead, if it is in the ISR. */
+  readonly leader?: BrokerId | undefined;
   /** An unclean election takes the first of these replicas that runs. */
   readonly uncleanCandidates?: readonly BrokerId[];
   /** Broker that has returned after an unclean stop. */
@@ -185,6 +187,8 @@ function withoutFinishedReassignment(partition: PartitionImage): PartitionImage 
 /** The leader stays if it can. Otherwise the first possible replica is elected, in the order of the assignment. */
 function withLeader(partition: PartitionImage, wanted: WantedChange, facts: PartitionFacts): PartitionImage {
   const { replicas, isr, leader, eligibleLeaderReplicas } = partition;
+  if (wanted.leader !== undefined && isr.includes(wanted.leader))
+    return { ...partition, leader: wanted.leader };
   if (isr.length > 0) {
     const able = replicas.filter((id) => isr.includes(id));
     const first = able.find((id) => facts.draining?.has(id) !== true) ?? able[0] ?? noLeader;

@@ -2,7 +2,13 @@
 // the active controller.
 
 import type { DemotionReason } from './demotion-safety.ts';
-import { type HealthFinding, isDemotion, type SicknessCause } from './health-verdict.ts';
+import {
+  type HealthFinding,
+  isCauseGone,
+  isDemotion,
+  isPartialDemotion,
+  type SicknessCause,
+} from './health-verdict.ts';
 import type { ProbeResult, Symptom } from './symptoms.ts';
 
 export interface BrokerHistory {
@@ -20,6 +26,8 @@ export interface BrokerHistory {
   readonly unwritableAt?: number | undefined;
   /** Defined while the broker must be demoted. */
   readonly demotion?: DemotionReason | undefined;
+  /** It would be demoted if no partition needed it. */
+  readonly isNeeded?: boolean;
   /** The last time at which a demotion ended because a partition needed the broker. */
   readonly recalledAt?: number;
 }
@@ -82,9 +90,9 @@ export function nextHistory(before: BrokerHistory, observation: BrokerObservatio
   if (sickness === undefined || probe === 'unknown') return calm;
   if (probe === 'bad') return { ...calm, goodSince: undefined };
   const goodSince = before.goodSince ?? now;
-  // A broker that is not demoted has nothing to wait for.
-  if (now - goodSince < (before.demotion === undefined ? recoveringMs : waitMs))
-    return { ...calm, goodSince };
+  // A broker that has lost no role has nothing to wait for.
+  const mustWait = before.demotion !== undefined || before.isNeeded === true;
+  if (now - goodSince < (mustWait ? waitMs : recoveringMs)) return { ...calm, goodSince };
   return { ...calm, sickness: undefined, goodSince: undefined, curedAt: now };
 }
 
@@ -98,8 +106,9 @@ export function inheritedHistory(before: BrokerHistory, finding: HealthFinding, 
   return {
     ...before,
     sickness: { symptom, since },
-    goodSince: outcome === 'recovering' ? now - recoveringMs : undefined,
+    goodSince: isCauseGone({ outcome }) ? now - recoveringMs : undefined,
     waitMs: Math.min(Math.max(waitMs ?? 0, firstWaitMs), waitMsMax),
     demotion: isDemotion(finding) ? 'precaution' : undefined,
+    isNeeded: isPartialDemotion(finding),
   };
 }

@@ -8,7 +8,7 @@ import { minIsrOf, originalReplicas } from '../metadata/partition-image.ts';
 
 /**
  * Each reason keeps `min.insync.replicas`. Some keep more:
- * - `blocks-writes`: no more. The writes stand anyway, so a running replica that can join the next leader counts too
+ * - `blocks-writes`: no more, as after the death of the broker
  * - `precaution`: two in-sync replicas, if the partition has at least three replicas
  * - `slows-writes`: two in-sync replicas, because speed is not worth the second copy
  */
@@ -41,9 +41,7 @@ export function needFor(
       // A demoted broker goes on leading what no other broker can lead.
       if (isr.every(isDemoted) && (replicas === 1 || isr.length === 0 || reason === 'blocks-writes'))
         continue;
-      const hasLeader = isr.some((id) => remaining.has(id));
-      const counted = reason === 'blocks-writes' && hasLeader ? partition.replicas : isr;
-      const left = counted.reduce((count, id) => count + Number(remaining.has(id)), 0);
+      const left = isr.reduce((count, id) => count + Number(remaining.has(id)), 0);
       const needed = Math.max(
         minIsrOf(partition, minInsyncReplicas),
         Math.min(replicas, copiesMin(reason, replicas)),

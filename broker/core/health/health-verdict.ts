@@ -21,12 +21,14 @@ export const findingOutcomes = [
   'demoted',
   // Still demoted: the cause is gone, and the broker must stay healthy for some time.
   'recovering',
-  // Not demoted: a partition would have too few in-sync replicas without this broker.
+  // Not demoted: a partition would have too few in-sync replicas without this broker. A sick one leaves the others.
   'needed',
   // Not demoted: a broker of another rack is demoted already.
   'other-demoted',
   // Not demoted: that would not cure this cause, a voter runs Apache Kafka, or the demotion is not committed yet.
   'reported',
+  // After `needed`: the cause is gone, and the broker must stay healthy for some time.
+  'needed-recovering',
 ] as const;
 export type FindingOutcome = (typeof findingOutcomes)[number];
 
@@ -62,6 +64,13 @@ export const emptyVerdict: HealthVerdict = {
 
 export const isProbing = ({ probesDisks, probedBrokers }: HealthVerdict): boolean =>
   probesDisks || probedBrokers.length > 0;
+
+export const isCauseGone = ({ outcome }: Pick<HealthFinding, 'outcome'>): boolean =>
+  outcome === 'recovering' || outcome === 'needed-recovering';
+
+/** The broker is an in-sync replica only of the partitions that need it. */
+export const isPartialDemotion = ({ cause, outcome }: HealthFinding): boolean =>
+  cause !== 'manual' && (outcome === 'needed' || outcome === 'needed-recovering');
 
 export const isDemotion = ({ outcome }: Pick<HealthFinding, 'outcome'>): boolean =>
   outcome === 'demoted' || outcome === 'recovering';

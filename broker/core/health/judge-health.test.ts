@@ -179,6 +179,15 @@ for (const [replicas, minimum, ofSlow, ofStalled] of [
     assert.equal(cluster.partition().leader, replicas.length > 1 && ofStalled === 'demoted' ? 2 : 1);
   });
 
+test('a replica that still catches up does not count towards the minimum', () => {
+  const cluster = new JudgedCluster();
+  cluster.create('t', [2, 1, 3], { 'min.insync.replicas': '2' });
+  cluster.fence(3);
+  cluster.heartbeat(3);
+  assert.equal(cluster.after(5_000, { 2: without(1), 3: without(1) }), '1 unreachable needed');
+  assert.deepEqual(cluster.partition().isr, [2, 1]);
+});
+
 test('a heartbeat does not demote a broker that has become needed since the verdict', () => {
   const cluster = new ClusterFixture(3);
   cluster.fence(3);

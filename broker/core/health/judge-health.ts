@@ -32,6 +32,10 @@ export interface HealthJudgement extends HealthVerdict {
 
 /** A broker that was needed is not demoted again for this time, so that it does not flap with an ISR. */
 const recalledMs = 10_000;
+const recoveryOutcomes: Partial<Record<FindingOutcome, FindingOutcome>> = {
+  demoted: 'recovering',
+  needed: 'needed-recovering',
+};
 const noFigures = { measuredMs: 0, usualMs: 0, peers: [] };
 
 export function judgeHealth(before: HealthJudgement['histories'], facts: HealthFacts): HealthJudgement {
@@ -48,6 +52,7 @@ export function judgeHealth(before: HealthJudgement['histories'], facts: HealthF
     histories.set(id, {
       ...history,
       demotion: outcome === 'demoted' ? urgencyOf(history, now)?.reason : undefined,
+      isNeeded: outcome === 'needed',
       ...(isRecalled && { recalledAt: now }),
     });
     if (outcome !== undefined) findings.push(...findingsOf(id, history, outcome, now));
@@ -148,7 +153,7 @@ function* findingsOf(
 ): Generator<HealthFinding> {
   const { sickness, markedAt, waitMs } = history;
   if (sickness !== undefined) {
-    const shown = outcome === 'demoted' && isRecovering(history, now) ? 'recovering' : outcome;
+    const shown = isRecovering(history, now) ? (recoveryOutcomes[outcome] ?? outcome) : outcome;
     yield { ...sickness.symptom, outcome: shown, forMs: now - sickness.since, waitMs };
   }
   if (markedAt !== undefined) yield { broker, cause: 'manual', outcome, forMs: now - markedAt, ...noFigures };

@@ -15,7 +15,7 @@ import type { StreamHandler } from '../../../common/port/network.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { brokerHeartbeatRequest } from '../../../common/protocol/generated/broker-heartbeat.ts';
 import { brokerRegistrationRequest } from '../../../common/protocol/generated/broker-registration.ts';
-import { BrokerSessions } from './broker-sessions.ts';
+import { BrokerSessions, type HeardController } from './broker-sessions.ts';
 import type { ControllerGate } from './controller-gate.ts';
 import type { CommitLog } from '../metadata-log/commit-log.ts';
 import { ConfigCache } from '../../core/config/config-cache.ts';
@@ -42,12 +42,14 @@ const textId = (text: string): Uuid => text.padEnd(22, 'A') as Uuid;
 /** The sessions of an active controller on broker 1, at simulated time. Nobody listens at the addresses of the brokers. */
 class Sessions {
   readonly world = new SimWorld(1);
+  readonly ports = this.world.machine('10.0.0.1').ports;
   readonly metadata = new MetadataPublisher(emptyImage);
   readonly fenced: (readonly number[])[] = [];
   readonly sessions: BrokerSessions;
+  former: HeardController | undefined;
 
   constructor() {
-    const { ports } = this.world.machine('10.0.0.1');
+    const { ports } = this;
     const host = new ControllerHost({
       log: new MemoryLog(),
       publisher: this.metadata,
@@ -79,7 +81,7 @@ class Sessions {
         resign: () => undefined,
       }),
       interBrokerListener: undefined,
-      formerController: () => undefined,
+      formerController: () => this.former,
     });
     this.sessions.begin();
   }
@@ -128,6 +130,28 @@ test('brokers whose sessions end together are fenced by one command', async () =
   assert.deepEqual(cluster.fenced, [[2, 3]]);
   assert.ok(cluster.isActive(4));
 });
+
+for (const [electionMs, leftMs] of [
+  [2_000, 2_000],
+  [4_400, 1_100],
+  [60_000, 4_000],
+] as const)
+  test(`after an election of ${electionMs} ms, the silent controller is fenced in ${leftMs} ms`, async () => {
+    const cluster = new Sessions();
+    const { world, sessions } = cluster;
+    await world.run(async () => {
+      await cluster.register(2, 'former');
+      await cluster.heartbeat(2);
+      sessions.end();
+      cluster.former = { id: 2, at: cluster.ports.clock.monotonic() };
+      await world.sleep(electionMs);
+      sessions.begin();
+      await world.sleep(leftMs - 100);
+      assert.ok(cluster.isActive(2));
+      await world.sleep(200);
+      assert.deepEqual(cluster.fenced, [[2]]);
+    });
+  });
 
 test('a broker may open its listener after it has become active; from then on, its death is noticed at once', async () => {
   const cluster = new Sessions();

@@ -53,7 +53,7 @@ export interface BrokerSessionsOptions {
   readonly brokerId: BrokerId;
   readonly sessionTimeoutMs: number;
   readonly judge: HealthJudge;
-  /** The last controller on another node. If it fell silent, the election has already taken a part of its session. */
+  /** The last controller on another node, once. If it fell silent, the election has already taken a part of its session. */
   readonly formerController: () => HeardController | undefined;
   /** Name of the listener where other brokers are dialled. Undefined: their first one. */
   readonly interBrokerListener: string | undefined;
@@ -111,9 +111,9 @@ export class BrokerSessions implements BrokerRegistry, Timed {
     const session = former && this.#sessions.get(brokerId(former.id));
     if (former === undefined || session === undefined) return;
     const silentMs = ports.clock.monotonic() - former.at;
-    // It was heard too long ago: this node has led before.
-    if (silentMs > sessionTimeoutMs) return;
-    const shorterMs = Math.min(silentMs, sessionTimeoutMs - returnMs);
+    // The longer the quorum has had no leader, the less the silence says about that one node.
+    const leftMs = silentMs > sessionTimeoutMs ? silentMs / 4 : sessionTimeoutMs - silentMs;
+    const shorterMs = Math.max(0, sessionTimeoutMs - Math.max(returnMs, leftMs));
     session.endsAt = (session.endsAt - shorterMs) as WallMs;
     this.#deadlines.watch(this);
   }
@@ -171,6 +171,7 @@ export class BrokerSessions implements BrokerRegistry, Timed {
       machine: machineIn(request.unknownTags),
       othersMetadataOffset,
       demotion: judge.demotionOf(id),
+      findings: judge.findingsFor(id),
     });
     // An empty verdict would make the broker forget the findings that the next controller needs.
     if (!this.#isActive) throw new ProposalError('not-controller', 'this node is not the active controller');

@@ -11,6 +11,7 @@ import {
 } from '../../core/balance/balance-requests.ts';
 import { DiskUses } from '../../core/balance/disk-uses.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
 import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import type { BrokerPorts } from '../../ports.ts';
@@ -30,6 +31,8 @@ export interface ClusterBalancerOptions {
   readonly controller: ControllerGate;
   readonly brokers: BrokerPeers;
   readonly config: (image: MetadataImage) => BalanceConfig;
+  /** Sick brokers that the metadata shows as active. */
+  readonly sick: () => readonly BrokerId[];
 }
 
 /** Time between two plans. */
@@ -105,6 +108,7 @@ export class ClusterBalancer {
     // A new broker must have reported before it gets its fair share.
     if (image.brokers !== this.#plannedBrokers) diskReports.wake(steadyMs / 2);
     this.#plannedBrokers = image.brokers;
+    planner.sick = this.#options.sick();
     const plan = planner.plan(image, config(image), ports.clock.monotonic(), this.#disks);
     try {
       if (plan.elections.length > 0) await this.#elect(plan.elections);
@@ -115,7 +119,9 @@ export class ClusterBalancer {
       ports.logger.warn('the cluster is not balanced yet', { reason: error.message });
       this.#planSoon();
     }
-    return Math.min(Math.max(0, plan.nextAt - ports.clock.monotonic()), pauseMsMax);
+    // The end of a sickness may change no metadata.
+    const limitMs = planner.sick.length > 0 ? steadyMs : pauseMsMax;
+    return Math.min(Math.max(0, plan.nextAt - ports.clock.monotonic()), limitMs);
   }
 
   async #elect(partitions: readonly PartitionRef[]): Promise<void> {

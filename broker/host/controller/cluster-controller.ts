@@ -56,7 +56,7 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
       ports: { ...ports, network: brokerNetwork },
       controller: local,
       clocks: this.#clocks,
-      formerController: () => this.#client.lastHeard,
+      formerController: () => this.#client.takeLastHeard(),
     });
     this.arrival = new MetadataArrival(metadata, tasks);
     const shared = { ports, tasks, active, clientId: String(brokerId) };

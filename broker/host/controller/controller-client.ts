@@ -142,9 +142,11 @@ export class ControllerClient implements ControllerGate, BrokerRegistry {
     return response;
   }
 
-  /** The node that was the active controller when this broker last got a response to a heartbeat. */
-  get lastHeard(): HeardController | undefined {
-    return this.#lastHeard;
+  /** The controller that last answered a heartbeat. It counts for one election. */
+  takeLastHeard(): HeardController | undefined {
+    const heard = this.#lastHeard;
+    this.#lastHeard = undefined;
+    return heard;
   }
 
   async #createTopics(command: CreateTopicsCommand): Promise<CreateTopicResult[]> {

@@ -13,7 +13,9 @@ import {
   emptyVerdict,
   type HealthFinding,
   type HealthVerdict,
+  isCauseGone,
   isDemotion,
+  isPartialDemotion,
 } from '../../core/health/health-verdict.ts';
 import { type HealthJudgement, judgeHealth } from '../../core/health/judge-health.ts';
 import type { ReceivedReport } from '../../core/health/symptoms.ts';
@@ -36,6 +38,8 @@ export interface HealthJudgeOptions {
 interface LastHeartbeat {
   readonly report: ReceivedReport | undefined;
   readonly wantShutDown: boolean;
+  /** As its answer has named them. Undefined if the broker reads no verdict. */
+  partlyDemoted?: readonly BrokerId[];
 }
 
 const gapMs = 1_000;
@@ -71,10 +75,25 @@ export class HealthJudge {
     return this.#judgement.histories.get(id)?.demotion;
   }
 
+  /** Undefined if the heartbeat of this broker must not take single partitions from it. */
+  findingsFor(id: BrokerId): readonly HealthFinding[] | undefined {
+    const { nodeId, metadata } = this.#options;
+    const { findings } = this.#judgement;
+    if (findings.length === 0 || (id === nodeId && this.isStalled(id))) return undefined;
+    // A leader that does not know the verdict would add the broker again at once.
+    for (const { id: other, fenced } of metadata.image().brokers.values())
+      if (!fenced && this.#heartbeats.get(other)?.partlyDemoted?.includes(id) !== true) return undefined;
+    return findings;
+  }
+
+  get partlyDemoted(): readonly BrokerId[] {
+    return this.#judgement.findings.filter(isPartialDemotion).map(({ broker }) => broker);
+  }
+
   /** Such a broker applies no metadata, so nobody should wait for that. */
   isStalled(id: BrokerId): boolean {
     return this.#judgement.findings.some(
-      ({ broker, cause, outcome }) => broker === id && cause === 'stalled-disk' && outcome !== 'recovering',
+      ({ broker, cause, outcome }) => broker === id && cause === 'stalled-disk' && !isCauseGone({ outcome }),
     );
   }
 
@@ -109,6 +128,7 @@ export class HealthJudge {
       isNeeded: (brokers, reason) => this.#isNeeded(image, brokers, reason),
       now,
     });
+    if (report !== undefined) this.#heartbeats.get(broker)!.partlyDemoted = this.partlyDemoted;
     this.#actOnOwnNode(image, now);
   }
 

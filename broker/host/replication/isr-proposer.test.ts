@@ -62,6 +62,7 @@ class Fixture {
     });
     const lateFollowers = new LateFollowers({
       diskPendingMs: () => 0,
+      isPartlyDemoted: () => false,
       ports: { clock, logger: silentLogger },
       tasks: new Tasks({ clock, timers: this.timers }, 'test'),
       brokers: () => brokers,

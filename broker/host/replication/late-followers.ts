@@ -3,6 +3,7 @@
 //
 // A drop is an ordinary proposal: the high watermark waits for the follower until the controller has committed it.
 
+import type { BrokerId } from '../../../common/base/brand.ts';
 import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Logger } from '../../../common/port/logger.ts';
@@ -22,6 +23,7 @@ export interface LateFollowersOptions {
   readonly config: () => LateFollowersConfig;
   /** The age of the oldest unfinished write of this broker. */
   readonly diskPendingMs: () => number;
+  readonly isPartlyDemoted: (id: BrokerId) => boolean;
 }
 
 const heldMsMin = 2_000;
@@ -52,11 +54,12 @@ export class LateFollowers implements FollowerWatch {
   }
 
   admit(leader: PartitionLeader, follower: FollowerProgress): boolean {
-    const { ports, config } = this.#options;
+    const { ports, config, isPartlyDemoted } = this.#options;
+    const { members, membersMin } = leader.replicaOffsets;
+    if (isPartlyDemoted(follower.id) && members.length >= membersMin) return false;
     const now = ports.clock.monotonic();
     follower.keepsUpSince ??= now;
     const mustWait = this.#dropped.waitMs(follower.id, follower.keepsUpSince, now) > 0;
-    const { members, membersMin } = leader.replicaOffsets;
     if (mustWait && config().caudalHealthEnable && members.length >= membersMin) {
       if ((this.#watched.get(leader)?.commonDelayMs ?? 0) < this.#heldMsMax) return false;
       // One of the last members holds up writes too. This follower can take its place.

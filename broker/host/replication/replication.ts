@@ -32,7 +32,7 @@ export interface ReplicationOptions {
   readonly pool: ChunkPool;
   readonly store: LogStore;
   readonly metadata: Pick<MetadataView, 'image' | 'subscribe'>;
-  readonly health: Pick<NodeHealth, 'links' | 'disk'>;
+  readonly health: Pick<NodeHealth, 'links' | 'disk' | 'isPartlyDemoted'>;
   readonly controller: ControllerGate;
   readonly brokerId: BrokerId;
   /** Identifies this process in the registration of the broker. */
@@ -93,7 +93,14 @@ export class Replication implements ReplicationPeers {
     const lagMaxMs = (): number => config().replicaLagTimeMaxMs;
     this.proposals = new IsrProposer({ ports, tasks, controller, brokerId, brokerEpoch, lagMaxMs });
     const diskPendingMs = (): number => options.health.disk?.report().pendingMs ?? 0;
-    this.lateFollowers = new LateFollowers({ ports, tasks, brokers: this.brokers, config, diskPendingMs });
+    this.lateFollowers = new LateFollowers({
+      ports,
+      tasks,
+      brokers: this.brokers,
+      config,
+      diskPendingMs,
+      isPartlyDemoted: (id) => options.health.isPartlyDemoted(id),
+    });
     options.metadata.subscribe(() => this.lateFollowers.onMetadata());
     options.health.links = () => this.fetchers.links();
   }

@@ -15,10 +15,12 @@ import type { BrokerId, Uuid } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import { type DemotionReason, needFor } from '../../health/demotion-safety.ts';
+import type { HealthFinding } from '../../health/health-verdict.ts';
 import { type BrokerImage, registrationRecord } from '../../metadata/brokers.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { leaderUnchanged, sameItems } from '../../metadata/partition-image.ts';
 import { changedRegistration, registrationChange, withPartitions } from './broker-fencing.ts';
+import { partialDemotion } from './partial-demotion.ts';
 import type { ControllerView } from '../controller-view.ts';
 
 export interface BrokerHeartbeatCommand {
@@ -35,6 +37,8 @@ export interface BrokerHeartbeatCommand {
   readonly machine?: string | null;
   /** The verdict on the health of this broker demotes it. */
   readonly demotion?: DemotionReason | undefined;
+  /** The findings of the verdict, if they may take single partitions from this broker. */
+  readonly findings?: readonly HealthFinding[] | undefined;
   /** The lowest `currentMetadataOffset` of the other brokers that are not fenced. Infinity if there are none. */
   readonly othersMetadataOffset: number;
 }
@@ -120,12 +124,13 @@ function heartbeatOfActive(
 function changedAbility(
   view: ControllerView,
   broker: BrokerImage,
-  { offlineLogDirs, demotion }: BrokerHeartbeatCommand,
+  { offlineLogDirs, demotion, findings }: BrokerHeartbeatCommand,
   isCaughtUp: boolean,
 ): readonly MetadataRecord[] {
   const canWrite = offlineLogDirs.length === 0;
   const mustBeDemoted = !canWrite || demotion !== undefined;
-  if (mustBeDemoted === broker.isDemoted) return [];
+  if (mustBeDemoted === broker.isDemoted)
+    return mustBeDemoted || findings === undefined ? [] : partialDemotion(view, broker.id, findings);
   if (mustBeDemoted) {
     // The verdict knows only the committed metadata. An ISR may have shrunk since.
     if (canWrite && needFor(view, [broker.id], demotion!) !== undefined) return [];
