@@ -31,14 +31,17 @@ def on_delivery(error, message):
         errors.append(str(error))
 
 
+def deliver():
+    while not ending.is_set():
+        producer.poll(0.5)
+
+
 def write():
     start = now_ms()
     for number in itertools.count():
         planned = start + number * 1000 / rate
-        producer.poll(0)
-        while (left := planned - now_ms()) > 0:
-            producer.poll(max(left, 1) / 1000)
-        if ending.is_set():
+        if ending.wait(max(planned - now_ms(), 0) / 1000):
+            delivering.join()
             producer.flush()
             return
         records.append({"partition": number % partitions, "plannedAt": planned})
@@ -93,6 +96,8 @@ def audit():
     }
 
 
+delivering = threading.Thread(target=deliver, daemon=True)
+delivering.start()
 writing = threading.Thread(target=write, daemon=True)
 writing.start()
 for line in sys.stdin:
