@@ -15,6 +15,7 @@ import {
   runWithRacks,
   runWithRegistry,
   runWithRepairs,
+  runWithSickness,
   runWithTopicChanges,
   runWrittenOnce,
 } from './run.ts';
@@ -62,6 +63,7 @@ const requiredCases = [
   'late reset',
   'second cluster',
   'survived loss',
+  'cured broker',
   'bucket that is given back',
   'automatic election with a choice',
   'record that is only kept',
@@ -100,6 +102,7 @@ test(`no record is lost, replaced or skipped unless a command has said so (${see
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithTopicChanges, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRacks, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRepairs, all.slice(0, 1))),
+      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithSickness, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWrittenOnce, all.slice(0, 1))),
     );
   const totals = new Map<string, number>();
