@@ -19,6 +19,7 @@ export const mutants: readonly PlantedBug[] = [
     replace: 'const slowFactor = 0 *',
     expects: /blames broker \d for slow-disk/,
     words: ['all-disks-slow'],
+    seed: 2,
   },
   {
     name: 'a demoted broker returns although its disk is still slow',
@@ -43,6 +44,7 @@ export const mutants: readonly PlantedBug[] = [
     replace: 'if (false)',
     expects: /writes to partition \d stop/,
     words: ['slow-disk', 'death'],
+    seed: 3,
   },
   {
     name: 'a leader waits for a follower behind a cut link',

@@ -48,6 +48,7 @@ export class SickCluster {
   readonly lostRoles: LostRole[] = [];
   /** Faults, changes of the metadata and log lines, each with its time. */
   readonly timeline: string[] = [];
+  readonly metadataListeners: (() => void)[] = [];
   #image: MetadataImage | undefined;
   #clients = 0;
 
@@ -90,6 +91,11 @@ export class SickCluster {
   /** The partitions of the topic, in the newest metadata that a broker has. */
   get partitions(): readonly PartitionImage[] {
     return this.#image?.topics.visibleByName.get(orders)?.partitions ?? [];
+  }
+
+  /** The leader of the first partition. */
+  leaderOf(topic: string): number | undefined {
+    return this.#image?.topics.visibleByName.get(topic)?.partitions[0]?.leader;
   }
 
   isFenced(id: number): boolean {
@@ -154,6 +160,7 @@ export class SickCluster {
         continue;
       const before = this.partitions;
       this.#image = image;
+      for (const listener of this.metadataListeners) listener();
       for (const [partition, old] of before.entries()) this.#compare(partition, old);
     }
   }
