@@ -39,6 +39,20 @@ export const loginLimits: LoginLimits = {
   storedGroupsLengthMax: 500,
 };
 
+/** Limits of the budget of connections. */
+export const connectionBudgetLimits: Readonly<
+  Record<'plainBytes' | 'tlsBytes' | 'namedIdleMs' | 'unnamedIdleMs', number>
+> = {
+  /** The memory that a connection without TLS counts for. */
+  plainBytes: 12 * kib,
+  /** The memory that a connection with TLS counts for. */
+  tlsBytes: 56 * kib,
+  /** While the budget is full, the largest client loses connections that were idle for this time. */
+  namedIdleMs: 10_000,
+  /** The same for connections that have sent no request after their login. */
+  unnamedIdleMs: 1_000,
+};
+
 /** Limits of the HTTP server of the schema registry. */
 export interface RegistryHttpLimits {
   /** Above it, the address with the most connections loses its oldest one. */

@@ -16,6 +16,7 @@ import type { ConnectionServices } from './connection/connection-services.ts';
 import type { ClientTracking } from './clients/client-tracker.ts';
 import { type ConnectionBounds, ConnectionTable } from './connection/connection-table.ts';
 import { Dispatcher } from './dispatch.ts';
+import { Entrance } from './entry/entrance.ts';
 import { KafkaListener } from './connection/listener.ts';
 import { listenerBounds } from './connection/listener-bounds.ts';
 import { LogLimiter } from './log-limiter.ts';
@@ -83,12 +84,14 @@ export class KafkaEndpoint {
     const idleMs = config.connectionsMaxIdleMs;
     this.#options = options;
     this.rates = throttling && new ConnectionRates(throttling);
+    const entrance = new Entrance(ports, options.clients);
     this.#table = new ConnectionTable({
       clock,
       timers,
       limits,
       idleMs,
       bounds: boundsOf(options.config),
+      onSweep: () => entrance.sweep(),
     });
     const slicer = new RequestSlicer(timers.budget, clock);
     const checkStamp = options.lineage && stampCheck(options.lineage, options.precedesMetadata === true);
@@ -118,6 +121,7 @@ export class KafkaEndpoint {
       idleMs,
       throttling,
       clients: options.clients,
+      entrance,
       certificateIds: () => options.config().sslClientCertificateIds,
     };
   }
@@ -163,6 +167,7 @@ export class KafkaEndpoint {
       const security = this.#options.security?.(name);
       const isProtected = name === this.#options.interBrokerListener && addresses.length > 1;
       const tls = security && (await this.#tlsOf(name, security));
+      const hasSasl = security !== undefined && usesSasl(security.protocol);
       const listener = new KafkaListener({
         name,
         network: tls ?? ports.network,
@@ -171,8 +176,8 @@ export class KafkaEndpoint {
         table: this.#table,
         bounds: () => listenerBounds({ name, isProtected }, this.#options.config(), security?.settings()),
         rates: this.rates,
-        sasl:
-          security !== undefined && usesSasl(security.protocol)
+        traits: { hasTls: tls !== undefined, hasSasl, isProtected },
+        sasl: hasSasl
             ? await this.#sasl(name, security)
             : undefined,
       });

@@ -78,7 +78,7 @@ export class TcpNetwork implements Network {
     return this.#listen(host, port, (socket) => this.#adopt(socket, accept), accept);
   }
 
-  /** With `accept`, sockets receive directly if Node allows it. All others go to `onSocket`. */
+  /** With `accept`, sockets receive directly if Node allows it. All others go to `onSocket`: without `accept`, paused. */
   async #listen(
     host: string,
     port: number,
@@ -87,6 +87,7 @@ export class TcpNetwork implements Network {
   ): Promise<Listener> {
     const server = net.createServer({
       allowHalfOpen: true,
+      pauseOnConnect: accept === undefined,
       noDelay: true,
       keepAlive: true,
       keepAliveInitialDelay: this.#keepAliveDelayMs,

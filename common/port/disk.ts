@@ -30,6 +30,10 @@ export class DiskError extends Error {
 export const isNoSpace = (error: unknown): error is DiskError & { readonly code: 'no-space' } =>
   error instanceof DiskError && error.code === 'no-space';
 
+/** The process or the system has no free descriptor. The call has changed nothing, and the disk is healthy. */
+export const isOutOfFiles = (error: unknown): error is DiskError & { readonly code: 'too-many-open-files' } =>
+  error instanceof DiskError && error.code === 'too-many-open-files';
+
 /**
  * `read`: must exist. `write`: must exist, for reading and writing. `create`: created when missing, for reading and
  * writing. `create-durable`: as `create`, opened so that `writeDurable` costs one device round trip.

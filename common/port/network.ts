@@ -158,6 +158,7 @@ export interface CertificateInUse {
 /**
  * Each new connection uses the current settings, and the current content of their files. If these are invalid, it uses the last valid ones.
  * Open connections never change. `accept` is called before the handshake, and `open` after it.
+ * If `accept` pauses its stream, the handshake and its timeout begin at the end of that pause.
  */
 export interface TlsNetwork extends Network {
   /** The certificates that a new connection would use. */

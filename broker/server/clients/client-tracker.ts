@@ -47,7 +47,7 @@ const isShared = ({ route: { api }, apiKey: key, apiVersion }: InFlightRequest):
 
 const brokerSoftware = `${peerSoftware.clientSoftwareName} ${peerSoftware.clientSoftwareVersion}`;
 
-const precedesLogin = (key: number): boolean =>
+export const precedesLogin = (key: number): boolean =>
   key === apiKey.ApiVersions || key === apiKey.SaslHandshake || key === apiKey.SaslAuthenticate;
 
 export class ClientTracker {

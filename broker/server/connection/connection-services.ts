@@ -6,6 +6,7 @@ import type { Clock } from '../../../common/port/clock.ts';
 import type { Tracer } from '../../../common/port/tracer.ts';
 import type { Admission } from './admission.ts';
 import type { Dispatcher } from '../dispatch.ts';
+import type { Entrance } from '../entry/entrance.ts';
 import type { LogLimiter } from '../log-limiter.ts';
 import type { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
 import type { RequestMemory } from './request-memory.ts';
@@ -38,6 +39,8 @@ export interface ConnectionServices {
   readonly throttling?: Throttling | undefined;
   /** Undefined on the listener of a controller, which keeps no table of clients. */
   readonly clients?: ClientTracking | undefined;
+  /** Without it, connections have no budget, and logins no queue. */
+  readonly entrance?: Entrance;
   /** `ssl.client.certificate.ids`. */
   readonly certificateIds?: () => readonly string[];
   /** Creates spans for sampled requests. Undefined while tracing is disabled. */

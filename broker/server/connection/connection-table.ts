@@ -14,6 +14,7 @@ export interface ConnectionTableOptions {
   readonly idleMs: number;
   /** The current limits: dynamic configurations can change them. */
   readonly bounds: () => ConnectionBounds;
+  readonly onSweep?: () => void;
 }
 
 /** Limits for new connections. Lowering them does not close open connections. */
@@ -94,5 +95,6 @@ export class ConnectionTable {
     this.#timer = this.#options.timers.after(this.#sweepIntervalMs, () => this.#sweep());
     const now = this.#options.clock.monotonic();
     for (const connection of this.#connections) connection.sweep(now);
+    this.#options.onSweep?.();
   }
 }

@@ -28,7 +28,7 @@ import type { InFlightRequest } from './in-flight-request.ts';
 import { ConnectionThrottle } from '../quota/connection-throttle.ts';
 import type { ConnectionInfo, RequestContext } from '../request-context.ts';
 import type { ConnectionEnd } from '../request-observer.ts';
-import { ClientTracker } from '../clients/client-tracker.ts';
+import { ClientTracker, precedesLogin } from '../clients/client-tracker.ts';
 import { LargeFrameError, OldVersionError } from '../dispatch.ts';
 import type { ConnectionServices } from './connection-services.ts';
 import { RequestPipeline } from './request-pipeline.ts';
@@ -92,6 +92,8 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
   #queuedBytesSeen = 0;
   /** True once a request other than ApiVersions has started. */
   #isUsed = false;
+  #isNamed = false;
+  #isQueued = false;
   #receiving = false;
   #awaitsFlush = false;
   #awaitsAdmission = false;
@@ -163,6 +165,18 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     return !this.#isUsed && this.#services.clock.monotonic() - this.#activeAt < ms;
   }
 
+  /** Time without traffic. It is 0 while the client waits for the broker. */
+  get idleMs(): number {
+    return this.#waitsForBroker() ? 0 : this.#services.clock.monotonic() - this.#activeAt;
+  }
+
+  /** A connection is not read while it waits in the queue for logins. */
+  setQueued(isQueued: boolean): void {
+    this.#isQueued = isQueued;
+    this.sasl?.setQueued(isQueued);
+    this.#regulate();
+  }
+
   setClientSoftware(text: string): void {
     this.#clientSoftware = text;
   }
@@ -220,6 +234,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
   // StreamHandler
 
   onSecure(user: string | undefined, alternativeNames = ''): void {
+    this.#activeAt = this.#services.clock.monotonic();
     this.certificateId = certificateIdIn(alternativeNames);
     if (
       this.certificateId !== undefined &&
@@ -286,6 +301,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     this.#frameBeganAt = this.#activeAt;
     const request = this.#large === undefined ? this.#decode(frame) : this.#large.request;
     if (request === undefined || this.throttle?.admits(request) === false) return false;
+    if (!this.#isNamed && !precedesLogin(request.apiKey)) this.#name(request);
     if (receivedEnd > frame.end && this.#large === undefined) this.#joinRepeats(request, frame, receivedEnd);
     this.#services.observer.onRequest(request);
     request.client = this.#tracker?.onRequest(request);
@@ -299,6 +315,12 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     else this.#answer(request, answer);
     this.#releaseLarge();
     return request.joined?.end ?? frame.end;
+  }
+
+  #name(request: InFlightRequest): void {
+    this.#isNamed = true;
+    if (this.#services.entrance?.name(this, request) === false)
+      throw new ProtocolError('the budget of connections is used up');
   }
 
   /** Returns undefined for a large frame. The assembler offers it again when it is decoded. */
@@ -504,6 +526,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
 
   #mustPause(): boolean {
     const { limits } = this.#services;
+    if (this.#isQueued) return true;
     if (this.#ending || this.#assembler.isStarved || this.throttle?.stopsReading === true) return true;
     if (!this.#assembler.isBlocked) return false;
     return (
@@ -531,10 +554,13 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
       return;
     }
     if (this.#isFrameLate(now)) return this.#refuse('a request was not received completely in time');
-    // A connection that waits for the broker is not idle. Examples: a pending fetch, a producer under back-pressure.
-    if (this.#pipeline.waitingCount > 0 || this.#awaitsFlush || this.#sender.isEncoding) return;
-    if (this.#awaitsAdmission || this.#assembler.isStarved || this.#large !== undefined) return;
-    if (idleMs >= 0 && quietMs >= idleMs) this.#close('idle');
+    if (idleMs >= 0 && quietMs >= idleMs && !this.#waitsForBroker()) this.#close('idle');
+  }
+
+  /** Such a connection is not idle. Examples: a pending fetch, a producer under back-pressure. */
+  #waitsForBroker(): boolean {
+    if (this.#pipeline.waitingCount > 0 || this.#awaitsFlush || this.#sender.isEncoding) return true;
+    return this.#isQueued || this.#awaitsAdmission || this.#assembler.isStarved || this.#large !== undefined;
   }
 
   #isFrameLate(now: MonotonicMs): boolean {

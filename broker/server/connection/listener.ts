@@ -8,6 +8,7 @@ import type { ConnectionServices } from './connection-services.ts';
 import type { ConnectionTable } from './connection-table.ts';
 import type { ListenerBounds } from './listener-bounds.ts';
 import type { ConnectionRates } from '../quota/connection-rates.ts';
+import type { ListenerTraits } from '../entry/entrance.ts';
 import type { SaslListener } from './sasl-session.ts';
 
 const pollMs = 10;
@@ -22,6 +23,7 @@ export interface KafkaListenerOptions {
   /** The current limits of this listener. Without them, only those of `table` apply. */
   readonly bounds?: () => ListenerBounds;
   readonly rates?: ConnectionRates | undefined;
+  readonly traits?: ListenerTraits;
   /** Undefined if the listener does not use SASL. */
   readonly sasl?: SaslListener | undefined;
 }
@@ -63,7 +65,7 @@ export class KafkaListener {
   }
 
   #accept(stream: Stream): StreamHandler | undefined {
-    const { name, services, table } = this.#options;
+    const { name, services, table, traits } = this.#options;
     const { remoteAddress } = stream;
     const verdict = this.#admit(remoteAddress);
     if (typeof verdict === 'string') {
@@ -82,6 +84,7 @@ export class KafkaListener {
     table.add(connection);
     services.observer.onConnection(name);
     this.#connections.add(connection);
+    if (traits !== undefined && services.entrance?.add(connection, traits) === false) connection.destroy('refused');
     return connection;
   }
 
@@ -98,6 +101,7 @@ export class KafkaListener {
 
   #forget(connection: Connection): void {
     this.#options.table.remove(connection);
+    this.#options.services.entrance?.remove(connection);
     this.#connections.delete(connection);
     if (this.#connections.size === 0) this.#onEmpty?.();
   }

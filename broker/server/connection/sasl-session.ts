@@ -25,6 +25,8 @@ export interface SessionServices {
 export interface SaslSession extends SaslRequests {
   /** Decodes a frame. Throws ProtocolError if the client may not send it now. */
   decode(frame: Frame, receivedAt: MonotonicMs): InFlightRequest;
+  /** The time for the login begins when the connection leaves the queue. */
+  setQueued(isQueued: boolean): void;
   /** The connection has closed. */
   close(): void;
 }

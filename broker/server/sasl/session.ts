@@ -211,6 +211,12 @@ export class ConnectionSession implements SaslSession {
     this.#services.observer.onLogin(this.#connection.listenerName, mechanism?.name ?? 'none', result);
   }
 
+  setQueued(isQueued: boolean): void {
+    this.#deadline?.cancel();
+    this.#deadline = undefined;
+    if (!isQueued) this.#startDeadline();
+  }
+
   #startDeadline(): void {
     this.#deadline ??= this.#rules.timers.after(loginLimits.loginMsMax, () => {
       const { listenerName: listener, remoteAddress } = this.#connection;

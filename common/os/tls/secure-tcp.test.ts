@@ -22,8 +22,9 @@ async function listen(
   context: TestContext,
   onAccept: (stream: Stream) => void,
   directReads = true,
+  handshakeMs = patienceMs,
 ): Promise<number> {
-  const network = await new TcpNetwork({ directReads, handshakeMs: patienceMs }).withTls({
+  const network = await new TcpNetwork({ directReads, handshakeMs }).withTls({
     side: 'server',
     settings: () => settings,
   });
@@ -56,6 +57,20 @@ for (const directReads of [true, false])
     stream.resume();
     assert.ifError(await sent);
   });
+
+test('a pause postpones the handshake and its timeout', { timeout }, async (context) => {
+  const accepted = Promise.withResolvers<Stream>();
+  const pause = (stream: Stream): void => {
+    stream.pause();
+    accepted.resolve(stream);
+  };
+  const client = net.connect(await listen(context, pause, true, 10), '127.0.0.1');
+  const closed = once(client.resume(), 'close');
+  const stream = await accepted.promise;
+  assert.equal(await Promise.race([closed, sleep(200, 'open')]), 'open');
+  stream.resume();
+  await closed;
+});
 
 test('a stream that is ended before its handshake closes at once', { timeout }, async (context) => {
   const port = await listen(context, (stream) => stream.end());

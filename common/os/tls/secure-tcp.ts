@@ -1,4 +1,4 @@
-// TCP with TLS. An accepted stream exists from the start of its handshake, so that the limits on connections count it. Its handler gets no
+// TCP with TLS. An accepted stream exists before its handshake, so that the limits on connections count it. Its handler gets no
 // byte before the client is accepted.
 //
 // Node decrypts one record of 16 KB at a time. It normally allocates memory for each one. `receiveInto` avoids that.
@@ -18,6 +18,7 @@ import {
 } from '../../port/network.ts';
 import { mayUseNodeInternals } from '../node-internals.ts';
 import { type SocketHandle, TcpStream } from '../tcp-stream.ts';
+import { AcceptedTlsStream } from './accepted-stream.ts';
 import { TlsContexts } from './contexts.ts';
 import { acceptTls, connectTls, detectTls, isLost, reasonOf, type ServerHandshake } from './handshake.ts';
 import { ServerClassHandshakes } from './server-class-handshake.ts';
@@ -25,6 +26,7 @@ import { SlicedStream } from '../sliced-stream.ts';
 
 /** Creates the sockets below TLS. */
 export interface SocketSource {
+  /** The sockets are paused, and nothing has been read from them. */
   listen(host: string, port: number, onSocket: (socket: Socket) => void): Promise<Listener>;
   connect(target: ConnectTarget): Promise<Socket>;
   /** Serves an accepted socket without TLS. */
@@ -110,7 +112,26 @@ export class SecureTcpNetwork implements TlsNetwork {
   }
 
   #accept(raw: Socket, accept: (stream: Stream) => StreamHandler | undefined): void {
+    const stream = new TcpStream(raw, this.#record, false);
+    const accepted = new AcceptedTlsStream(stream);
+    // A write to `raw` would not be encrypted.
+    const release = accepted.hold();
+    raw.once('close', release);
+    const handler = accept(accepted);
+    if (handler === undefined) return stream.destroy();
+    stream.setHandler(handler);
+    accepted.beginWith(() => {
+      if (raw.writable) this.#shakeHands(raw, stream, handler, release);
+    });
+  }
+
+  #shakeHands(raw: Socket, stream: TcpStream, handler: StreamHandler, release: () => void): void {
     const { listener, logger } = this.#options;
+    const continueOn = (secured: TLSSocket): void => {
+      stream.continueOn(secured);
+      this.#receive(secured, stream, () => isSecure);
+      release();
+    };
     let isSecure = false;
     const handshake: ServerHandshake = {
       context: this.#contexts.current(),
@@ -118,21 +139,12 @@ export class SecureTcpNetwork implements TlsNetwork {
       onSecure: (secured, user) => {
         isSecure = true;
         // Node's server class hands out its socket only now.
-        if (secured !== socket) {
-          stream.continueOn(secured);
-          this.#receive(secured, stream, () => true);
-          release?.();
-        }
-        handler?.onSecure?.(user, secured.getPeerX509Certificate()?.subjectAltName);
+        if (secured !== socket) continueOn(secured);
+        handler.onSecure?.(user, secured.getPeerX509Certificate()?.subjectAltName);
       },
     };
     const socket = this.#serverClass?.accept(raw, handshake) ?? acceptTls(raw, handshake);
-    const stream = new TcpStream(socket, this.#record, false);
-    const sliced = new SlicedStream(stream, 'all writes');
-    // A write to `raw` would not be encrypted.
-    const release = socket === raw ? sliced.hold() : undefined;
-    if (release !== undefined) raw.once('close', release);
-    if (socket instanceof TLSSocket) this.#receive(socket, stream, () => isSecure);
+    if (socket instanceof TLSSocket) continueOn(socket);
     socket.once('error', (error) => {
       if (!isSecure && !isLost(error))
         logger?.warn('TLS handshake failed', {
@@ -141,9 +153,6 @@ export class SecureTcpNetwork implements TlsNetwork {
           remoteAddress: stream.remoteAddress,
         });
     });
-    const handler = accept(sliced);
-    if (handler === undefined) stream.destroy();
-    else stream.setHandler(handler);
   }
 
   async connect<Handler extends StreamHandler>(

@@ -1,0 +1,77 @@
+// Paces the TLS handshakes and SASL logins of new connections. They are long work: about one begins in each
+// slice, so the requests of connected clients and the heartbeats run between them.
+//
+// A waiting connection is not read, and its timeouts have not begun. The addresses take turns.
+
+import type { Clock } from '../../../common/port/clock.ts';
+import type { WorkBudget } from '../../../common/port/turn-budget.ts';
+
+export interface QueuedLogin {
+  readonly remoteAddress: string;
+  setQueued(isQueued: boolean): void;
+}
+
+/** So many logins in one period begin at once. */
+const burstMax = 8;
+const burstPeriodMs = 100;
+/** Long turns must not starve the queue. A slice begins one login for each such time that it has waited. */
+const msPerLogin = 8;
+const loginsPerSliceMax = 32;
+
+export class LoginQueue {
+  readonly #clock: Pick<Clock, 'monotonic'>;
+  readonly #budget: WorkBudget;
+  readonly #waiting = new Map<string, Set<QueuedLogin>>();
+  #isDraining = false;
+  #burstBeganAt = -Infinity;
+  #burstCount = 0;
+
+  constructor(clock: Pick<Clock, 'monotonic'>, budget: WorkBudget) {
+    this.#clock = clock;
+    this.#budget = budget;
+  }
+
+  add(login: QueuedLogin): void {
+    if (!this.#isDraining && this.#fitsBurst()) return;
+    login.setQueued(true);
+    const ofAddress = this.#waiting.get(login.remoteAddress) ?? new Set();
+    this.#waiting.set(login.remoteAddress, ofAddress.add(login));
+    if (!this.#isDraining) void this.#drain();
+  }
+
+  remove(login: QueuedLogin): void {
+    const ofAddress = this.#waiting.get(login.remoteAddress);
+    ofAddress?.delete(login);
+    if (ofAddress?.size === 0) this.#waiting.delete(login.remoteAddress);
+  }
+
+  #fitsBurst(): boolean {
+    const now = this.#clock.monotonic();
+    if (now - this.#burstBeganAt >= burstPeriodMs) {
+      this.#burstBeganAt = now;
+      this.#burstCount = 0;
+    }
+    return ++this.#burstCount <= burstMax;
+  }
+
+  async #drain(): Promise<void> {
+    this.#isDraining = true;
+    while (this.#waiting.size > 0) {
+      const since = this.#clock.monotonic();
+      await this.#budget.nextSlice();
+      const earned = Math.floor((this.#clock.monotonic() - since) / msPerLogin);
+      for (let left = Math.max(1, Math.min(earned, loginsPerSliceMax)); left > 0; left--) this.#beginNext();
+    }
+    this.#isDraining = false;
+  }
+
+  #beginNext(): void {
+    const [ofAddress] = this.#waiting.values();
+    if (ofAddress === undefined) return;
+    const login = ofAddress.values().next().value!;
+    ofAddress.delete(login);
+    this.#waiting.delete(login.remoteAddress);
+    if (ofAddress.size > 0) this.#waiting.set(login.remoteAddress, ofAddress);
+    login.setQueued(false);
+  }
+}
