@@ -54,6 +54,7 @@ function body(): string {
   return [
     budgetSections(),
     section('Limits of connections', { ...connectionLimits }),
+    section('The budget of connections', limits.connectionBudgetLimits),
     section('Limits of logins', { ...limits.loginLimits }),
     section('Limits of storage', { ...limits.storageLimits }),
     section('Limits of tiered topics', { ...limits.bucketLimits }),

@@ -32,6 +32,8 @@ import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 export type AdminRoutes = (app: FastifyInstance, view: BrokerView) => void;
 
 export interface AdminView extends BrokerView {
+  /** The descriptors that are reserved for this port. */
+  readonly descriptors?: number;
   /** Further routes. They get the same guard and the same documentation as the others. */
   readonly loadFeatureRoutes?: () => Promise<readonly AdminRoutes[]>;
 }
@@ -164,5 +166,9 @@ export async function takeOver(
 ): Promise<LoadedServer> {
   const connections: SecureConnections = new WeakMap();
   const app = await buildAdmin(view, logger, security, connections);
-  return serveOn(app, bound, { handshake: security?.handshake, connections, connectionsMax });
+  return serveOn(app, bound, {
+    handshake: security?.handshake,
+    connections,
+    connectionsMax: Math.min(connectionsMax, view.descriptors ?? Infinity),
+  });
 }

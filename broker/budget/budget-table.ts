@@ -79,7 +79,7 @@ export interface BudgetTable {
   /** The part of the pool that state may take. It fits in the heap. */
   readonly stateBytes: number;
   /** Descriptors that clients cannot take. `log` is for the write-ahead log, snapshots and other files that are no segments. */
-  readonly files: Readonly<Record<'runtime' | 'peers' | 'log' | 'segments', number>>;
+  readonly files: Readonly<Record<'runtime' | 'peers' | 'log' | 'segments' | 'admin' | 'registry', number>>;
   readonly shares: Readonly<Record<BudgetKind, Share>>;
 }
 
@@ -96,7 +96,14 @@ function scaled<Kind extends string>(shares: Record<Kind, Share>, bytes: number)
 
 function reservedFiles(openFiles: number): BudgetTable['files'] {
   const part = (divisor: number, max: number): number => Math.min(max, Math.floor(openFiles / divisor));
-  return { runtime: part(8, 128), peers: part(8, 1024), log: part(8, 512), segments: part(4, 4096) };
+  return {
+    runtime: part(8, 128),
+    peers: part(16, 1024),
+    log: part(16, 512),
+    segments: part(4, 4096),
+    admin: part(32, 256),
+    registry: part(8, 2048),
+  };
 }
 
 /** Tests make single budgets tiny with `maxima`. */

@@ -2,9 +2,9 @@
 //
 // If a write fails because the disk is full, only that write fails. Later ones try again, so the disk recovers once it has space. Any
 // other failed write, and every failed sync, takes the disk offline until a restart: after a failed sync, a later successful one
-// proves nothing.
+// proves nothing. A file that cannot be opened for lack of descriptors changes no state: its caller tries again.
 
-import { DiskError } from '../../common/port/disk.ts';
+import { DiskError, isOutOfFiles } from '../../common/port/disk.ts';
 import type { FolderContext } from './files/folder-changes.ts';
 import { type MarginContext, SpaceMargin } from './space-margin.ts';
 import type { WriteAheadLog } from './wal/write-ahead-log.ts';
@@ -39,6 +39,7 @@ export class DiskHealth {
   readonly #listener: DiskListener;
   readonly margin: SpaceMargin;
   #state: DiskState = 'online';
+  #failedOpens = 0;
   /** Why the state last changed. */
   reason = '';
   /** The broker stops. All further writes are rejected. */
@@ -84,7 +85,14 @@ export class DiskHealth {
   onWriteFailure(error: DiskError): void {
     this.margin.invalidate();
     if (error.code === 'no-space') this.#setState('full', error.message);
+    else if (isOutOfFiles(error)) this.#warnOfDescriptors(error);
     else this.goOffline(error);
+  }
+
+  #warnOfDescriptors({ path }: DiskError): void {
+    const failures = ++this.#failedOpens;
+    if (Number.isInteger(Math.log2(failures)))
+      this.#context.logger.warn('too many open files; the write is tried again later', { path, failures });
   }
 
   goOffline(error: Error): void {

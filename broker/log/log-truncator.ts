@@ -6,7 +6,7 @@
 import { assert } from '../../common/base/assert.ts';
 import type { Offset } from '../../common/base/brand.ts';
 import type { Clock } from '../../common/port/clock.ts';
-import { DiskError } from '../../common/port/disk.ts';
+import { DiskError, isOutOfFiles } from '../../common/port/disk.ts';
 import { keptRanges, type RemovalReasons } from '../core/removal/reasons.ts';
 import type { KeptStore } from './kept/kept-store.ts';
 import { CorruptLogError } from './corrupt-log.ts';
@@ -197,7 +197,8 @@ export class LogTruncator {
   #onFailure({ log }: StoredPartition, { isApplied }: Truncation, error: unknown): void {
     const store = this.#store;
     if (!(error instanceof DiskError || error instanceof CorruptLogError)) return;
-    if (!isApplied) store.goOffline(error);
+    // A file that was not read leaves the state of the producers incomplete.
+    if (!isApplied || isOutOfFiles(error)) store.goOffline(error);
     else if (error instanceof DiskError) store.onWriteFailure(error);
     // The state of the producers is incomplete, so the replica must be copied again.
     else log.quarantine(error);

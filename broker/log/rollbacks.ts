@@ -3,7 +3,7 @@
 // Example: a full disk refuses batch A at offset 7, but A has reached the device. The leader gives offset 7 to batch B, and its
 // followers copy B. After a power cut, the leader has A again. Both have the same leader epoch, so no replica would notice.
 
-import { DiskError } from '../../common/port/disk.ts';
+import { DiskError, isOutOfFiles } from '../../common/port/disk.ts';
 import type { DiskHealth } from './disk-health.ts';
 import type { StoredPartition } from './stored-partition.ts';
 import type { WriteAheadLog } from './wal/write-ahead-log.ts';
@@ -11,7 +11,7 @@ import type { WriteAheadLog } from './wal/write-ahead-log.ts';
 export class Rollbacks {
   readonly #wal: WriteAheadLog;
   readonly #health: DiskHealth;
-  /** `failed`: the disk had no space to shorten the file. The next write tries again. */
+  /** `failed`: the disk had no space or no descriptor to shorten the file. The next write tries again. */
   readonly #states = new WeakMap<StoredPartition, 'syncing' | 'failed'>();
 
   constructor(wal: WriteAheadLog, health: DiskHealth) {
@@ -56,7 +56,8 @@ export class Rollbacks {
       this.#states.delete(stored);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      if (!log.closed) this.#health.goOffline(error);
+      if (isOutOfFiles(error)) this.#states.set(stored, 'failed');
+      else if (!log.closed) this.#health.goOffline(error);
     }
   }
 }

@@ -12,6 +12,7 @@ import { withoutFirstBytes } from '../../common/os/byte-lists.ts';
 import { type AppendedFile, deviceWaits } from './device-waits.ts';
 import { withDiskErrors, errnoOf, callInThreadPool } from './disk-errors.ts';
 import type { DirectWrite, QuickWrites } from './quick-writes.ts';
+import { closeDescriptor, openDescriptor } from './spare-descriptors.ts';
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_DSYNC, O_DIRECT } = fs.constants;
 
@@ -68,7 +69,7 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
   constructor(path: string, mode: OpenMode) {
     this.path = path;
     this.#usesDataSync = mode === 'create-durable' && process.platform !== 'darwin';
-    this.#descriptor = withDiskErrors(path, () => fs.openSync(path, flagsOf[mode], 0o644));
+    this.#descriptor = withDiskErrors(path, () => openDescriptor(path, flagsOf[mode], 0o644));
     if (this.#usesDataSync) this.#openDirect();
   }
 
@@ -254,17 +255,17 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
 
   #openDirect(): void {
     try {
-      this.#direct = fs.openSync(this.path, O_RDWR | O_DSYNC | O_DIRECT);
+      this.#direct = openDescriptor(this.path, O_RDWR | O_DSYNC | O_DIRECT);
     } catch (error) {
       // Some file systems (tmpfs of old kernels, overlays) do not support O_DIRECT.
       if (errnoOf(error) === 'EINVAL') return;
-      fs.closeSync(this.#descriptor);
+      closeDescriptor(this.#descriptor);
       withDiskErrors(this.path, () => rethrow(error));
     }
   }
 
   #openDataSync(): number {
-    this.#dataSync ??= withDiskErrors(this.path, () => fs.openSync(this.path, O_RDWR | O_DSYNC));
+    this.#dataSync ??= withDiskErrors(this.path, () => openDescriptor(this.path, O_RDWR | O_DSYNC));
     return this.#dataSync;
   }
 
@@ -279,7 +280,7 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
 
   #closeDescriptors(): void {
     for (const descriptor of [this.#descriptor, this.#direct, this.#dataSync]) {
-      if (descriptor !== undefined) withDiskErrors(this.path, () => fs.closeSync(descriptor));
+      if (descriptor !== undefined) withDiskErrors(this.path, () => closeDescriptor(descriptor));
     }
   }
 }

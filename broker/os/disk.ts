@@ -15,6 +15,7 @@ import {
   type DiskSpace,
   type FileStatus,
   type OpenMode,
+  isOutOfFiles,
 } from '../../common/port/disk.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import { allocateAligned } from './aligned-memory.ts';
@@ -22,6 +23,7 @@ import { deviceWaits } from './device-waits.ts';
 import { lockDirectory, type LockOptions } from './directory-lock.ts';
 import { withDiskErrors, diskErrorOf, callInThreadPool } from './disk-errors.ts';
 import { NodeDiskFile } from './disk-file.ts';
+import { closeDescriptor, openDescriptor, whenDescriptorIsFree, withSpare } from './spare-descriptors.ts';
 
 const fillBytes = 1 << 20;
 /** A durable write waits behind a running sync. One sync of a whole write-ahead file would stop all producers for tens of milliseconds. */
@@ -38,15 +40,15 @@ const copyOnWriteMarginBytes = 256 << 20;
 const smallFile = new Uint8Array(16 << 10);
 
 function readWhole(path: string): Uint8Array {
-  const descriptor = fs.openSync(path, fs.constants.O_RDONLY);
+  const descriptor = openDescriptor(path, fs.constants.O_RDONLY);
   try {
     const count = fs.readSync(descriptor, smallFile, 0, smallFile.length, 0);
     if (count < smallFile.length) return smallFile.slice(0, count);
-    const buffer = fs.readFileSync(path);
+    const buffer = fs.readFileSync(descriptor);
     // Not a Buffer: `slice` of a Buffer shares memory, `slice` of a typed array copies.
     return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength);
   } finally {
-    fs.closeSync(descriptor);
+    closeDescriptor(descriptor);
   }
 }
 
@@ -66,16 +68,29 @@ function makeFolders(path: string): void {
 const syncAll = (path: string, descriptor: number): Promise<unknown> =>
   deviceWaits.sync(callInThreadPool(path, (done) => fs.fsync(descriptor, done)));
 
+  async function syncDirectory(path: string): Promise<void> {
+    const descriptor = withDiskErrors(path, () =>
+      openDescriptor(path, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY),
+    );
+    try {
+      await syncAll(path, descriptor);
+    } finally {
+      closeDescriptor(descriptor);
+    }
+  }
+
 export const nodeDisk: Disk = {
   open: (path: string, mode: OpenMode): DiskFile => new NodeDiskFile(path, mode),
-  preallocate,
+  preallocate: (path: string, size: number): Promise<DiskFile> => whenDescriptorIsFree(() => preallocate(path, size)),
   exists: (path: string): boolean => fs.existsSync(path),
   stat(path: string): FileStatus {
     const { size, mtimeMs } = withDiskErrors(path, () => fs.statSync(path));
     return { size, modifiedMs: mtimeMs };
   },
   list(directory: string): DirectoryEntry[] {
-    return withDiskErrors(directory, () => fs.readdirSync(directory, { withFileTypes: true }))
+    return withDiskErrors(directory, () =>
+      withSpare(() => fs.readdirSync(directory, { withFileTypes: true })),
+    )
       .map((entry) => ({ name: entry.name, directory: entry.isDirectory() }))
       .sort((a, b) => (a.name < b.name ? -1 : 1));
   },
@@ -87,17 +102,9 @@ export const nodeDisk: Disk = {
   link: (from: string, to: string): void => withDiskErrors(from, () => fs.linkSync(from, to)),
   remove: (path: string): void => withDiskErrors(path, () => fs.unlinkSync(path)),
   discard: (path: string): Promise<void> => callInThreadPool(path, (done) => fs.unlink(path, done)),
-  removeDirectory: (path: string): void => withDiskErrors(path, () => fs.rmSync(path, { recursive: true })),
-  async syncDirectory(path: string): Promise<void> {
-    const descriptor = withDiskErrors(path, () =>
-      fs.openSync(path, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY),
-    );
-    try {
-      await syncAll(path, descriptor);
-    } finally {
-      fs.closeSync(descriptor);
-    }
-  },
+  removeDirectory: (path: string): void =>
+    withDiskErrors(path, () => withSpare(() => fs.rmSync(path, { recursive: true }))),
+  syncDirectory: (path: string): Promise<void> => whenDescriptorIsFree(() => syncDirectory(path)),
   untilWritable: () => deviceWaits.untilWritable(),
   allocateAligned,
   lockDirectory: (path: string): DirectoryLock | undefined => withDiskErrors(path, () => lockDirectory(path)),
@@ -153,7 +160,12 @@ async function preallocate(path: string, size: number): Promise<DiskFile> {
 }
 
 async function fill(path: string, size: number): Promise<void> {
-  const descriptor = await callInThreadPool<number>(path, (done) => fs.open(path, 'w', done));
+  const descriptor = await callInThreadPool<number>(path, (done) => fs.open(path, 'w', done)).catch(
+    (error: unknown) => {
+      if (!isOutOfFiles(error)) throw error;
+      return openDescriptor(path, 'w');
+    },
+  );
   const zeros = new Uint8Array(Math.min(size, fillBytes));
   try {
     let syncedBytes = 0;
@@ -171,6 +183,6 @@ async function fill(path: string, size: number): Promise<void> {
     }
     await syncAll(path, descriptor);
   } finally {
-    fs.closeSync(descriptor);
+    closeDescriptor(descriptor);
   }
 }

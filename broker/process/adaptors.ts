@@ -8,6 +8,7 @@ import { nodeCrc32c } from '../../common/os/checksum.ts';
 import { systemClock } from '../../common/os/clock.ts';
 import { nodeCryptography } from '../../common/os/cryptography.ts';
 import { nodeDiskWith } from '../os/disk.ts';
+import { keepSpareDescriptors } from '../os/spare-descriptors.ts';
 import { systemRandom } from '../../common/os/random.ts';
 import { TcpNetwork } from '../../common/os/tcp.ts';
 import { systemTimers } from '../../common/os/timers.ts';
@@ -18,6 +19,9 @@ import type { SchemaChecks } from '../../common/port/schema-checks.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { lateFileRanges } from './late-file-ranges.ts';
 import { processLimits } from './process-limits.ts';
+
+/** Enough for the parallel syncs of a checkpoint. */
+const spareDescriptors = 16;
 
 /** Loads the codecs when they are first needed: they take 6 MB, and the broker seldom decompresses a batch. */
 const codecs = async (): Promise<Compression> =>
@@ -57,6 +61,7 @@ function lazySchemaChecks(logger: Logger): SchemaChecks {
 }
 
 export function portsFor(logger: Logger): BrokerPorts {
+  keepSpareDescriptors(spareDescriptors);
   const fileRanges = lateFileRanges(logger);
   return {
     budgets: createBudgets(budgetTable(processLimits())),

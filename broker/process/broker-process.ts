@@ -36,6 +36,8 @@ import { watchProcess } from '../../common/telemetry/process-metrics.ts';
 import { prometheusText } from '../../common/telemetry/prometheus.ts';
 import { startTelemetry } from '../telemetry/sdk.ts';
 import type { Telemetry } from '../telemetry/telemetry.ts';
+import { budgetTable } from '../budget/budget-table.ts';
+import { processLimits } from './process-limits.ts';
 import { portsFor } from './adaptors.ts';
 import { bucketSettingsOf, cloneOriginSettingsOf, openBucket } from './bucket.ts';
 import { loadFeatureRoutes, openRegistryPort, type RegistryPort } from './feature-endpoints.ts';
@@ -183,6 +185,7 @@ export class BrokerProcess {
       readiness: () => health.readiness(),
       settingsProblems,
       loadFeatureRoutes,
+      descriptors: budgetTable(processLimits()).files.admin,
     };
     const load = async (): Promise<AdminSecurity> =>
       (await import('./admin-security.ts')).adminSecurity(loaded, logger);

@@ -177,9 +177,7 @@ export class KafkaEndpoint {
         bounds: () => listenerBounds({ name, isProtected }, this.#options.config(), security?.settings()),
         rates: this.rates,
         traits: { hasTls: tls !== undefined, hasSasl, isProtected },
-        sasl: hasSasl
-            ? await this.#sasl(name, security)
-            : undefined,
+        sasl: hasSasl ? await this.#sasl(name, security) : undefined,
       });
       this.#listeners.push(listener);
       await listener.listen(host, port);

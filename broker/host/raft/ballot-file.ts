@@ -4,7 +4,7 @@
 import { leaderEpoch, type Uuid } from '../../../common/base/brand.ts';
 import type { Ballot } from '../../core/raft/raft-node.ts';
 import { readTextIfAny, replaceFile } from '../../log/files/atomic-file.ts';
-import { type Disk, isNoSpace } from '../../../common/port/disk.ts';
+import { type Disk, isNoSpace, isOutOfFiles } from '../../../common/port/disk.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
 import { MetadataLogError } from '../metadata-log/metadata-log-error.ts';
 
@@ -43,19 +43,22 @@ export class BallotFile {
   /**
    * Like `write`, but waits while the disk is full: the node must not act on the ballot before. The ballot may use the reserve of the
    * metadata log, because a full cluster needs a leader to delete topics. Resolves with false if the node stops first.
+   * It also waits for a free descriptor.
    */
   async writeWithRoom(ballot: Ballot, { timers, releaseReserve, isStopped }: FullDisk): Promise<boolean> {
     for (;;) {
       const stall = this.#disk.untilResponsive?.();
       if (stall !== undefined) await stall;
+      let isFull: boolean;
       try {
         await this.write(ballot);
         return true;
       } catch (error) {
-        if (!isNoSpace(error)) throw error;
+        isFull = isNoSpace(error);
+        if (!isFull && !isOutOfFiles(error)) throw error;
       }
       if (isStopped()) return false;
-      if (!releaseReserve()) await sleep(timers, retryMs);
+      if (!isFull || !releaseReserve()) await sleep(timers, retryMs);
     }
   }
 

@@ -36,7 +36,12 @@ async function syncIdentity(log: PartitionLog): Promise<void> {
 async function syncNames(log: PartitionLog): Promise<void> {
   if (!log.namesDirty || !log.hasFolder || log.closed) return;
   log.namesDirty = false;
-  await log.context.disk.syncDirectory(log.directory);
+  try {
+    await log.context.disk.syncDirectory(log.directory);
+  } catch (error) {
+    log.namesDirty = true;
+    throw error;
+  }
 }
 
 async function syncSegments(

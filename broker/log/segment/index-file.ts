@@ -3,7 +3,7 @@
 //
 // Asynchronous methods reject with IndexChanged, DamagedIndexError and DiskError.
 
-import { type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
+import { type DiskFile, isNoSpace, isOutOfFiles } from '../../../common/port/disk.ts';
 import { ascends, type IndexFormat, timeFormat } from './index-formats.ts';
 import type { IndexPages } from './index-pages.ts';
 import {
@@ -139,7 +139,7 @@ export class IndexFile {
       if (added > 0) file.writeSync([bytes], position);
     } catch (error) {
       this.#isTrimmed = false;
-      if (!isNoSpace(error)) throw error;
+      if (!isNoSpace(error) && !isOutOfFiles(error)) throw error;
       file?.truncate(position);
       return false;
     } finally {

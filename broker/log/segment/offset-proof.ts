@@ -5,7 +5,7 @@
 // - Entries ascend by position. A damaged entry is ignored, and so is one about other batches.
 // - The last entry of a sealed segment has its size and end. They show if an older release has compacted it.
 
-import { DiskError, type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
+import { DiskError, type DiskFile, isNoSpace, isOutOfFiles } from '../../../common/port/disk.ts';
 import {
   batchBaseOffset,
   batchBytes,
@@ -202,7 +202,7 @@ export class OffsetProof {
       this.#write(position, entries);
     } catch (error) {
       this.isIncomplete = true;
-      if (!isNoSpace(error)) throw error;
+      if (!isNoSpace(error) && !isOutOfFiles(error)) throw error;
     }
   }
 

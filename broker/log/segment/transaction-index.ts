@@ -264,7 +264,12 @@ export class TransactionIndex {
     if (this.#expected !== undefined) return;
     this.write();
     this.isDue = false;
-    await syncIndexFile(this.#segment, suffix);
+    try {
+      await syncIndexFile(this.#segment, suffix);
+    } catch (error) {
+      this.isDue = true;
+      throw error;
+    }
   }
 
   /** Frees the memory of the new entries of a verified list. `sync` is still due. Throws DiskError. */

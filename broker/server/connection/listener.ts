@@ -84,7 +84,8 @@ export class KafkaListener {
     table.add(connection);
     services.observer.onConnection(name);
     this.#connections.add(connection);
-    if (traits !== undefined && services.entrance?.add(connection, traits) === false) connection.destroy('refused');
+    if (traits !== undefined && services.entrance?.add(connection, traits) === false)
+      connection.destroy('refused');
     return connection;
   }
 

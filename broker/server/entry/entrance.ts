@@ -34,7 +34,10 @@ export class Entrance {
   }
 
   /** Returns false if the caller must close `connection`. */
-  add(connection: BudgetedConnection & QueuedLogin, { hasTls, hasSasl, isProtected }: ListenerTraits): boolean {
+  add(
+    connection: BudgetedConnection & QueuedLogin,
+    { hasTls, hasSasl, isProtected }: ListenerTraits,
+  ): boolean {
     const mayBeNode = isProtected || this.#budget.isNodeAddress(connection.remoteAddress);
     if (!this.#budget.add(connection, hasTls, mayBeNode)) return false;
     if (hasTls || hasSasl) (mayBeNode ? this.#nodeLogins : this.#clientLogins).add(connection);
@@ -57,7 +60,8 @@ export class Entrance {
   }
 
   #isFromNode({ route, body, apiVersion, clientId, connection }: InFlightRequest): boolean {
-    if (!claimsToBeFromBroker(route.quota, body, apiVersion) && !nodeClientId.test(clientId ?? '')) return false;
+    if (!claimsToBeFromBroker(route.quota, body, apiVersion) && !nodeClientId.test(clientId ?? ''))
+      return false;
     const clients = this.#clients;
     if (clients === undefined) return true;
     return clients.isBetweenBrokers(connection.listenerName) && clients.mayActAsBroker(connection);

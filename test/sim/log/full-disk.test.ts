@@ -9,7 +9,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import { resetMarker } from '../../../broker/core/partition/reset-marker.ts';
 import { cleanShutdownName, closeLogStore } from '../../../broker/log/recovery/store-open.ts';
 import type { StoredPartition } from '../../../broker/log/stored-partition.ts';
-import { DiskError } from '../../../common/port/disk.ts';
+import { DiskError, isOutOfFiles } from '../../../common/port/disk.ts';
 import { setBatchCrc } from '../../../common/protocol/record-batch.ts';
 import { encodeBatch } from '../../../common/protocol/record.ts';
 import { encodeMarker } from '../../../common/protocol/transaction-marker.ts';
@@ -299,3 +299,33 @@ for (const kind of ['durable', 'replicated'] as const)
     }
     assert.ok(compared > 0);
   });
+
+test('a lack of descriptors leaves the disk online, and loses no acknowledged record', async () => {
+  for (let seed = 0; seed < 40; seed++) {
+    const fixture = await start(new Prng(seed), ['a', 'B']);
+    const { life, prng, topics } = fixture;
+    const { store, checkpointer } = life.opened;
+    const { disk } = store.context;
+    const open = disk.open.bind(disk);
+    disk.open = (path, mode) => {
+      if (!path.includes('wal') && prng.below(4) === 0)
+        throw new DiskError('too-many-open-files', path, 'EMFILE');
+      return open(path, mode);
+    };
+    for (let round = 0; round < 20; round++) {
+      await write(fixture);
+      await checkpointer.run().catch((error: unknown) => assert.ok(isOutOfFiles(error), String(error)));
+      assert.equal(store.state, 'online', `seed ${seed}`);
+      if (prng.below(3) === 0) store.context.files.closeAll();
+    }
+    disk.open = open;
+    await write(fixture);
+    const before = fixture.stored.map((stored) => stored.acknowledgeableOffset);
+    await write(fixture);
+    await checkpointer.run();
+    life.disk.cut();
+    const next = await boot(life.disk.survivor(prng), topics, prng);
+    const ends = [...topics.values()].map((topic) => partitionOf(next, topic).log.logEndOffset - 1);
+    assert.deepEqual(ends, before, `seed ${seed}`);
+  }
+});

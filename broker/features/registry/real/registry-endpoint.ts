@@ -168,6 +168,7 @@ export class RegistryEndpoint {
       service: broker.registry!,
       security,
       logger: log,
+      descriptors: ports.budgets.table.files.registry,
       budget: ports.timers.budget,
       clusterId,
       version,

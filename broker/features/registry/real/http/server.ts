@@ -32,6 +32,8 @@ export interface RegistryServerParts {
   readonly logger: Pick<Logger, 'error'>;
   readonly budget: Pick<TurnBudget, 'nextSlice'>;
   readonly onResponse: (operation: RegistryOperation, status: number) => void;
+  /** The descriptors that are reserved for this port. */
+  readonly descriptors?: number;
   readonly clusterId: string;
   readonly version: string;
 }
@@ -190,7 +192,7 @@ export async function serveRegistry(bound: Server, parts: RegistryServerParts): 
   const loaded = await serveOn(app, bound, {
     handshake: security.handshake,
     connections: guard.tlsClients,
-    connectionsMax: limits.connectionsMax,
+    connectionsMax: Math.min(limits.connectionsMax, parts.descriptors ?? Infinity),
   });
   limitAddresses(app.server, security);
   return loaded;

@@ -1,0 +1,105 @@
+// The budget of connections and the queue for logins, with connections that only note what happens to them.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
+import { ampleLimits, budgetTable } from '../../budget/budget-table.ts';
+import { type Budgets, createBudgets } from '../../budget/budgets.ts';
+import { clientKey } from '../../budget/client-key.ts';
+import { connectionBudgetLimits as limits } from '../../limits.ts';
+import { ConnectionBudget } from './connection-budget.ts';
+import { LoginQueue } from './login-queue.ts';
+
+class NotingConnection {
+  remoteAddress = '192.0.2.1';
+  idleMs = 0;
+  isOpen = true;
+  isQueued = false;
+  destroy(): void {
+    this.isOpen = false;
+  }
+  setQueued(isQueued: boolean): void {
+    this.isQueued = isQueued;
+  }
+}
+
+const openCount = (all: readonly NotingConnection[]): number => all.filter(({ isOpen }) => isOpen).length;
+const tiny = (): Budgets => createBudgets(budgetTable(ampleLimits, { descriptors: 40 }));
+
+/** Without a client id, the connections stay silent. */
+function connect(budget: ConnectionBudget, count: number, clientId?: string): NotingConnection[] {
+  return Array.from({ length: count }, () => {
+    const one = new NotingConnection();
+    one.isOpen = budget.add(one, true, false);
+    if (one.isOpen && clientId !== undefined)
+      one.isOpen = budget.name(one, clientKey(one.remoteAddress, 'user', clientId), clientId === 'node');
+    if (!one.isOpen) budget.remove(one);
+    return one;
+  });
+}
+
+test('a leaking client is refused and named, and gives way to a client from the same address', () => {
+  const budgets = tiny();
+  const budget = new ConnectionBudget(budgets);
+  const named = new Set<string>();
+  budgets.descriptors.onMeasure = (client) => void named.add(client);
+  const old = connect(budget, 2, 'old');
+  old[0]!.idleMs = 500_000;
+  const all = [old, connect(budget, 100, 'leak'), connect(budget, 3, 'new'), connect(budget, 50, 'node')];
+  assert.deepEqual(all.map(openCount), [2, 35, 3, 50]);
+  assert.deepEqual([...named], [clientKey('192.0.2.1', 'user', 'leak')]);
+  for (const one of all.flat()) budget.remove(one);
+  assert.deepEqual([budgets.descriptors.used, budgets.connections.used], [0, 0]);
+});
+
+test('a client with the name of the leaking one keeps its connections in use, and replaces idle ones', () => {
+  const budget = new ConnectionBudget(tiny());
+  const used = connect(budget, 10, 'rdkafka');
+  const leaked = connect(budget, 50, 'rdkafka');
+  for (const one of leaked) one.idleMs = limits.namedIdleMs;
+  assert.deepEqual([used, leaked, connect(budget, 50, 'rdkafka')].map(openCount), [10, 0, 30]);
+});
+
+test('silent connections displace only each other', () => {
+  const budget = new ConnectionBudget(tiny());
+  const users = connect(budget, 40, 'user');
+  const silent = connect(budget, 100);
+  for (const one of [...users, ...silent]) one.idleMs = 500_000;
+  assert.deepEqual([users, silent, connect(budget, 1, 'node')].map(openCount), [40, 7, 1]);
+});
+
+test('memory limits the connections, and idle ones give it back when state grows', () => {
+  const budgets = createBudgets(budgetTable({ ...ampleLimits, memoryBytes: 128 << 20 }));
+  const budget = new ConnectionBudget(budgets);
+  const fitting = (): number => Math.floor(budgets.connections.limit / limits.tlsBytes);
+  const leaked = connect(budget, 2_000, 'leak');
+  const before = fitting();
+  budgets.producers.charge(10 << 20);
+  budget.sweep();
+  assert.equal(openCount(leaked), before);
+  for (const one of leaked) one.idleMs = limits.namedIdleMs;
+  budget.sweep();
+  assert.ok(fitting() < before);
+  assert.equal(openCount(leaked), fitting());
+});
+
+test('after a burst, a slice begins one login, or more after a long wait, and addresses take turns', async () => {
+  let nowMs = 0;
+  let slice = Promise.withResolvers<void>();
+  const queue = new LoginQueue(
+    { monotonic: () => nowMs as MonotonicMs },
+    { isSpent: () => true, nextSlice: () => (slice = Promise.withResolvers()).promise },
+  );
+  const all = Array.from({ length: 100 }, () => new NotingConnection());
+  all[99]!.remoteAddress = '192.0.2.2';
+  for (const one of all) queue.add(one);
+  queue.remove(all[8]!);
+  const begun: number[] = [];
+  for (const turnMs of [1, 1, 80]) {
+    nowMs += turnMs;
+    slice.resolve();
+    await slice.promise;
+    begun.push(all.filter(({ isQueued }) => !isQueued).length);
+  }
+  assert.deepEqual([begun, all[8]!.isQueued, all[99]!.isQueued], [[9, 10, 20], true, false]);
+});
