@@ -139,8 +139,6 @@ export interface SequentialReadLimits {
 
 /** Limits of storage. */
 export interface StorageLimits {
-  /** Open segment files; each needs a file descriptor. */
-  readonly openFilesMax: number;
   /** Chunks of the cache of the newest record batches, which serves consumers at the end of the log. */
   readonly tailAppendChunkBytes: number;
   /** Size of that cache while all readers keep up. */
@@ -194,7 +192,6 @@ export interface StorageLimits {
 }
 
 export const storageLimits: StorageLimits = {
-  openFilesMax: 4096,
   tailAppendChunkBytes: 256 * kib,
   tailSmallBytesMax: 4 * mib,
   tailCopyBytesMax: 16 * kib,

@@ -9,7 +9,7 @@
 //
 // If the write of a log fails, its batches of this turn are rolled back (rollbacks.ts). Other logs are not affected.
 
-import { DiskError } from '../../common/port/disk.ts';
+import { DiskError, isOutOfFiles } from '../../common/port/disk.ts';
 import { DirtyLogs } from './dirty-logs.ts';
 import { type DiskHealth, noSpaceForRecords, noSpaceForWal } from './disk-health.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
@@ -35,7 +35,9 @@ export class LogWriter {
   readonly dirty: DirtyLogs = new DirtyLogs();
   durableBytes = 0;
   /** The logs of this turn whose batches would take the last space of the disk, or come too soon after a rollback. */
-  readonly #refused = new Set<StoredPartition>();
+  readonly #refused = new Map<StoredPartition, DiskError>();
+  /** The logs whose last rollback came from a lack of descriptors. Their refusals do not mean a full disk. */
+  readonly #failedOpens = new WeakMap<StoredPartition, DiskError>();
 
   constructor(store: WrittenStore, health: DiskHealth) {
     this.#store = store;
@@ -69,8 +71,10 @@ export class LogWriter {
   #logAhead(stored: StoredPartition): WritePath {
     const { acksAfter, log, walClient } = stored;
     stored.cover.noteEpoch();
-    if (!this.#rollbacks.admitsWrite(stored) || !this.#health.margin.admits(log)) {
-      this.#refused.add(stored);
+    const isRollingBack = !this.#rollbacks.admitsWrite(stored);
+    if (isRollingBack || !this.#health.margin.admits(log)) {
+      const cause = isRollingBack ? this.#failedOpens.get(stored) : undefined;
+ this.#refused.set(stored, cause ?? noSpaceForRecords(log.directory));
       return 'none';
     }
     if (acksAfter === 'checkpoint') this.durableBytes += log.pendingBytes;
@@ -93,7 +97,11 @@ export class LogWriter {
     const before = log.writtenOffset;
     let triedWrite = false;
     try {
-      if (this.#refused.delete(stored)) throw noSpaceForRecords(log.directory);
+      const refusal = this.#refused.get(stored);
+ if (refusal !== undefined) {
+ this.#refused.delete(stored);
+ throw refusal;
+}
       this.#health.requireWritable(log.directory);
       // Batches in a segment but not in the write-ahead log would leave a gap there.
       if (stored.acksAfter === 'wal' && stored.path === 'none')
@@ -112,6 +120,8 @@ export class LogWriter {
       if (error instanceof DiskError) stored.cover.onFailedWrite();
       if (stored.path !== 'none') this.#rollbacks.logTruncation(stored);
       else if (triedWrite) this.#rollbacks.syncSegment(stored);
+      if (isOutOfFiles(error)) this.#failedOpens.set(stored, error);
+ else this.#failedOpens.delete(stored);
       stored.listener.onRefused(before);
     } finally {
       log.release();

@@ -19,6 +19,8 @@ const codeOfErrno = new Map<string, DiskErrorCode>([
 
 export function errnoOf(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error)) return undefined;
+  // `rmSync` has no code for this error.
+  if (error.code === '' && error.message.includes('Too many open files')) return 'EMFILE';
   return typeof error.code === 'string' ? error.code : undefined;
 }
 

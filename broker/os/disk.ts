@@ -68,20 +68,21 @@ function makeFolders(path: string): void {
 const syncAll = (path: string, descriptor: number): Promise<unknown> =>
   deviceWaits.sync(callInThreadPool(path, (done) => fs.fsync(descriptor, done)));
 
-  async function syncDirectory(path: string): Promise<void> {
-    const descriptor = withDiskErrors(path, () =>
-      openDescriptor(path, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY),
-    );
-    try {
-      await syncAll(path, descriptor);
-    } finally {
-      closeDescriptor(descriptor);
-    }
+async function syncDirectory(path: string): Promise<void> {
+  const descriptor = withDiskErrors(path, () =>
+    openDescriptor(path, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY),
+  );
+  try {
+    await syncAll(path, descriptor);
+  } finally {
+    closeDescriptor(descriptor);
   }
+}
 
 export const nodeDisk: Disk = {
   open: (path: string, mode: OpenMode): DiskFile => new NodeDiskFile(path, mode),
-  preallocate: (path: string, size: number): Promise<DiskFile> => whenDescriptorIsFree(() => preallocate(path, size)),
+  preallocate: (path: string, size: number): Promise<DiskFile> =>
+    whenDescriptorIsFree(() => preallocate(path, size)),
   exists: (path: string): boolean => fs.existsSync(path),
   stat(path: string): FileStatus {
     const { size, mtimeMs } = withDiskErrors(path, () => fs.statSync(path));

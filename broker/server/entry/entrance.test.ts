@@ -101,5 +101,5 @@ test('after a burst, a slice begins one login, or more after a long wait, and ad
     await slice.promise;
     begun.push(all.filter(({ isQueued }) => !isQueued).length);
   }
-  assert.deepEqual([begun, all[8]!.isQueued, all[99]!.isQueued], [[9, 10, 20], true, false]);
+  assert.deepEqual([begun, all[8]!.isQueued, all[99]!.isQueued], [[9, 10, 14], true, false]);
 });

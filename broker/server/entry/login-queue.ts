@@ -14,9 +14,14 @@ export interface QueuedLogin {
 /** So many logins in one period begin at once. */
 const burstMax = 8;
 const burstPeriodMs = 100;
-/** Long turns must not starve the queue. A slice begins one login for each such time that it has waited. */
-const msPerLogin = 8;
-const loginsPerSliceMax = 32;
+const loginsPerSliceMax = 8;
+
+/**
+ * Long turns must not starve the queue. But on a slow processor the logins themselves make the turns long,
+ * so their number grows much more slowly than the wait.
+ */
+const loginsAfter = (waitedMs: number): number =>
+  Math.max(1, Math.min(Math.floor(Math.sqrt(waitedMs / 4)), loginsPerSliceMax));
 
 export class LoginQueue {
   readonly #clock: Pick<Clock, 'monotonic'>;
@@ -59,8 +64,7 @@ export class LoginQueue {
     while (this.#waiting.size > 0) {
       const since = this.#clock.monotonic();
       await this.#budget.nextSlice();
-      const earned = Math.floor((this.#clock.monotonic() - since) / msPerLogin);
-      for (let left = Math.max(1, Math.min(earned, loginsPerSliceMax)); left > 0; left--) this.#beginNext();
+      for (let left = loginsAfter(this.#clock.monotonic() - since); left > 0; left--) this.#beginNext();
     }
     this.#isDraining = false;
   }

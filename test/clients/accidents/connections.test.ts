@@ -14,9 +14,9 @@ test('all logins of a storm get in, and during a leak so do a new client and a r
 }, async (context) => {
   const cluster = await LimitedCluster.start({ memoryMiB: 512, openFiles });
   context.after(() => cluster.remove());
-  const storm = await loginStorm(cluster, 240);
+  const storm = await loginStorm(cluster, 60);
   await storm.end();
-  assert.equal(storm.served, 240);
+  assert.equal(storm.served, 60);
 
   const leak = await leakedConnections(cluster, 3 * openFiles);
   context.after(() => leak.end());

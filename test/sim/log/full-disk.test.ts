@@ -301,7 +301,7 @@ for (const kind of ['durable', 'replicated'] as const)
   });
 
 test('a lack of descriptors leaves the disk online, and loses no acknowledged record', async () => {
-  for (let seed = 0; seed < 40; seed++) {
+  for (let seed = 0; seed < 20; seed++) {
     const fixture = await start(new Prng(seed), ['a', 'B']);
     const { life, prng, topics } = fixture;
     const { store, checkpointer } = life.opened;

@@ -51,7 +51,8 @@ const connecting =
         await connection.request(metadataApi, metadataRequest({ topics: [] }));
         served++;
       } catch (error) {
-        if (!(error instanceof KafkaClientError)) throw error;
+        // The first connection finds the budgets empty, so its failure is a mistake of the test.
+        if (!(error instanceof KafkaClientError) || index === 0) throw error;
       }
     };
     onBegin?.();
