@@ -74,7 +74,7 @@ export class LogWriter {
     const isRollingBack = !this.#rollbacks.admitsWrite(stored);
     if (isRollingBack || !this.#health.margin.admits(log)) {
       const cause = isRollingBack ? this.#failedOpens.get(stored) : undefined;
- this.#refused.set(stored, cause ?? noSpaceForRecords(log.directory));
+      this.#refused.set(stored, cause ?? noSpaceForRecords(log.directory));
       return 'none';
     }
     if (acksAfter === 'checkpoint') this.durableBytes += log.pendingBytes;
@@ -98,10 +98,10 @@ export class LogWriter {
     let triedWrite = false;
     try {
       const refusal = this.#refused.get(stored);
- if (refusal !== undefined) {
- this.#refused.delete(stored);
- throw refusal;
-}
+      if (refusal !== undefined) {
+        this.#refused.delete(stored);
+        throw refusal;
+      }
       this.#health.requireWritable(log.directory);
       // Batches in a segment but not in the write-ahead log would leave a gap there.
       if (stored.acksAfter === 'wal' && stored.path === 'none')
@@ -121,7 +121,7 @@ export class LogWriter {
       if (stored.path !== 'none') this.#rollbacks.logTruncation(stored);
       else if (triedWrite) this.#rollbacks.syncSegment(stored);
       if (isOutOfFiles(error)) this.#failedOpens.set(stored, error);
- else this.#failedOpens.delete(stored);
+      else this.#failedOpens.delete(stored);
       stored.listener.onRefused(before);
     } finally {
       log.release();
