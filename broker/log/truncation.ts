@@ -14,6 +14,7 @@ import type { ProducerList } from '../core/partition/producer-state.ts';
 import { createLocalStart, removeLocalStarts } from './files/local-start-file.ts';
 import type { WorkBudget } from '../../common/port/turn-budget.ts';
 import { evictionNoteId } from '../core/partition/producer-id-ranges.ts';
+import { restoreProducers } from './producers/log-snapshots.ts';
 
 /** The end of a batch, or the start of a segment. */
 interface Place {
@@ -156,14 +157,9 @@ export function rebuildProducers(
   const dropped = Iterator.from(earlier).filter(
     ({ producerId, batches }) => log.hasRemoteRecords || producerId === evictionNoteId || batches.length > 0,
   );
-  const steps = producers.restoreInSteps(snapshot?.entries ?? dropped);
-  const proceed = (): Promise<void> => {
-    while (steps.next().done !== true)
-      if (budget?.isSpent() === true)
-        return budget.nextSlice().then(() => (log.closed ? undefined : proceed()));
-    return continueProducers(log, from);
-  };
-  return proceed();
+  const loading = restoreProducers(producers, snapshot?.entries ?? dropped, budget);
+  if (loading === undefined) return continueProducers(log, from);
+  return loading.then(() => (log.closed ? undefined : continueProducers(log, from)));
 }
 
 /** Applies the batches from offset `from` on to the producer state. Rejects with DiskError and CorruptLogError. */

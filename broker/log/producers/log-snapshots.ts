@@ -4,7 +4,7 @@
 
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import { applyToProducers } from '../../core/partition/batch-producers.ts';
-import type { ProducerList, ProducerState } from '../../core/partition/producer-state.ts';
+import type { ProducerEntry, ProducerList, ProducerState } from '../../core/partition/producer-state.ts';
 import { snapshotChecksum } from '../files/producer-snapshot.ts';
 import type { SnapshotPlace } from '../files/recovery-checkpoint.ts';
 import { fileNames, snapshotOffsets, snapshotPath, storeSnapshot } from '../files/snapshot-files.ts';
@@ -33,6 +33,21 @@ export interface SnapshotWrite {
 interface NotedState {
   readonly offset: number;
   readonly entries: ProducerList;
+}
+
+/** Like `ProducerState.restore`. Returns a promise only if it has paused. */
+export function restoreProducers(
+  producers: ProducerState,
+  entries: Iterable<ProducerEntry>,
+  budget: WorkBudget | undefined,
+): Promise<void> | undefined {
+  const steps = producers.restoreInSteps(entries);
+  const proceed = (): Promise<void> | undefined => {
+    while (steps.next().done !== true)
+      if (budget?.isSpent() === true) return budget.nextSlice().then(proceed);
+    return undefined;
+  };
+  return proceed();
 }
 
 export class LogSnapshots {

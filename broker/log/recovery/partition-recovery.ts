@@ -39,7 +39,7 @@ import { dropTruncated, finishDeletions, listNames, segmentsIn } from './segment
 import { fileNames, newestSnapshot, removeSnapshots } from '../files/snapshot-files.ts';
 import { recoverLocalStart } from '../files/local-start-file.ts';
 import { type DeletedProducers, saveDeletedProducers } from './deleted-producers.ts';
-import { LogSnapshots } from '../producers/log-snapshots.ts';
+import { LogSnapshots, restoreProducers } from '../producers/log-snapshots.ts';
 
 export interface OpenedPartition extends PartitionLogState {
   /** The last checkpoint. If the log was truncated later, only the part that is still valid. */
@@ -71,6 +71,8 @@ interface Recovery {
   truncatedBytes: number;
   /** Files were renamed or removed. */
   namesChanged: boolean;
+  /** Defined if the load of a large snapshot has paused. `producers` is incomplete until it resolves. */
+  loading?: Promise<void> | undefined;
 }
 
 function readEpochs({ context, point }: OpenPartitionOptions): LeaderEpochs {
@@ -83,7 +85,8 @@ function readEpochs({ context, point }: OpenPartitionOptions): LeaderEpochs {
 function loadSnapshot(recovery: Recovery, limit: number): number {
   const { options, names, producers, firstBaseOffset } = recovery;
   const snapshot = newestSnapshot(options.context, names, { first: firstBaseOffset, limit });
-  if (snapshot !== undefined) producers.restore(snapshot.entries);
+  if (snapshot !== undefined)
+    recovery.loading = restoreProducers(producers, snapshot.entries, options.budget);
   const named = options.point?.snapshotAt;
   if (named?.[0] === snapshot?.offset) recovery.snapshots.current = named;
   return snapshot?.offset ?? -1;
@@ -286,6 +289,7 @@ function dropLater(recovery: Recovery, segments: Segment[], index: number, durab
 async function scanTail(recovery: Recovery, segments: Segment[]): Promise<void> {
   await removeUncovered(recovery);
   const begin = scanStart(recovery, segments);
+  if (recovery.loading !== undefined) await recovery.loading;
   let start = { position: begin.position, offset: begin.offset };
   for (let index = begin.index; index < segments.length; index++) {
     const segment = segments[index]!;
@@ -399,7 +403,9 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
     active.nextOffset = point.offset;
     active.firstTimestamp = point.firstTimestamp;
     const wanted = point.snapshot;
-    if (wanted < 0 || loadSnapshot(recovery, wanted) === wanted) return finish(recovery, segments);
+    const isWhole = wanted < 0 || loadSnapshot(recovery, wanted) === wanted;
+    if (recovery.loading !== undefined) await recovery.loading;
+    if (isWhole) return finish(recovery, segments);
     recovery.producers.clear();
   }
   await scanTail(recovery, segments);

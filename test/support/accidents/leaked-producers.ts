@@ -31,6 +31,8 @@ interface LeakPlan {
   readonly topic: string;
   readonly count: number;
   readonly connectionsPerBroker: number;
+  /** The requests that a connection sends at once. */
+  readonly pipelined: number;
 }
 
 async function repeatAtLeaders(cluster: LimitedCluster, plan: LeakPlan, step: LeakStep): Promise<Outcome> {
@@ -39,12 +41,14 @@ async function repeatAtLeaders(cluster: LimitedCluster, plan: LeakPlan, step: Le
   let served = 0;
   const repeat = async (bootstrap: string, led: readonly number[]): Promise<void> => {
     const connection = await WireConnection.connect(bootstrap);
-    while (attempts < plan.count && led.length > 0)
-      for (const code of await step(connection, led)) {
+    while (attempts < plan.count && led.length > 0) {
+      const steps = Array.from({ length: plan.pipelined }, () => step(connection, led));
+      for (const code of (await Promise.all(steps)).flat()) {
         attempts++;
         if (code === 0) served++;
         else assert.ok(retriedErrors.has(errorName(code)), errorName(code));
       }
+    }
     await connection.close();
   };
   await Promise.all(
@@ -63,14 +67,18 @@ export const leakedProducers: Accident = async (cluster, count, onBegin) => {
   onBegin?.();
   const records = [record('x', { timestamp: Date.now() })];
   let nextId = 1_000_000;
-  return repeatAtLeaders(cluster, { topic, count, connectionsPerBroker: 32 }, async (connection, led) => {
-    const batches = led.map((index) => ({
-      index,
-      records: batchOf(records, { producerId: nextId++, producerEpoch: 0, baseSequence: 0 }),
-    }));
-    const { responses } = await connection.request(produceApi, 9, produceOf(topic, batches), leak);
-    return responses[0]!.partitionResponses.map(({ errorCode }) => errorCode);
-  });
+  return repeatAtLeaders(
+    cluster,
+    { topic, count, connectionsPerBroker: 16, pipelined: 8 },
+    async (connection, led) => {
+      const batches = led.map((index) => ({
+        index,
+        records: batchOf(records, { producerId: nextId++, producerEpoch: 0, baseSequence: 0 }),
+      }));
+      const { responses } = await connection.request(produceApi, 9, produceOf(topic, batches), leak);
+      return responses[0]!.partitionResponses.map(({ errorCode }) => errorCode);
+    },
+  );
 };
 
 /** Long names fill the budget with fewer requests. */
@@ -85,12 +93,16 @@ export const leakedIdsOfLength =
     onBegin?.();
     let next = 0;
     const newName = (): string => `-job-${next++}`.padStart(nameLength, 'x');
-    return repeatAtLeaders(cluster, { topic, count, connectionsPerBroker: 150 }, async (connection, led) => {
-      let transactionalId = newName();
-      while (!led.includes(coordinatorPartition(transactionalId, length))) transactionalId = newName();
-      const request = initProducerIdRequest({ transactionalId, transactionTimeoutMs: 60_000 });
-      return [(await connection.request(initProducerIdApi, 4, request, leak)).errorCode];
-    });
+    return repeatAtLeaders(
+      cluster,
+      { topic, count, connectionsPerBroker: 150, pipelined: 1 },
+      async (connection, led) => {
+        let transactionalId = newName();
+        while (!led.includes(coordinatorPartition(transactionalId, length))) transactionalId = newName();
+        const request = initProducerIdRequest({ transactionalId, transactionTimeoutMs: 60_000 });
+        return [(await connection.request(initProducerIdApi, 4, request, leak)).errorCode];
+      },
+    );
   };
 
 /** The names are as long as a UUID. */
