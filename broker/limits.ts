@@ -405,7 +405,11 @@ export const mirrorWriteLimits: Readonly<
 
 /** Limits of the leaders of share partitions. */
 export const shareLimits = {
-  /** Partitions in all share sessions, about 400 bytes each. A fetch that exceeds it loses its session. */
+  /** Estimates for the budget. */
+  sessionBytes: 1_000,
+  sessionPartitionBytes: 400,
+  ledPartitionBytes: 6_000,
+  /** Partitions in all share sessions. A fetch that exceeds it loses its session. */
   sessionPartitionsMax: 500_000,
   /** A share partition without members and locks is dropped after one to two such periods. The next request loads it again. */
   idlePartitionMs: 120_000,

@@ -27,7 +27,7 @@ export function clientKey(address: string, user: string = '*', clientId: string 
   return [address, oneLine(user), pattern].join('\n') as ClientKey;
 }
 
-interface ClientRequest {
+export interface ClientRequest {
   readonly clientId: string | null;
   readonly connection: { readonly remoteAddress: string; readonly principal: Principal };
 }

@@ -107,3 +107,11 @@ test('lag is -1 without a committed offset, and 0 for an offset beyond the high 
   );
   assert.deepEqual(fixture.samples(metrics.currentOffsetSum).next().value, [['g0', 't'], 16]);
 });
+
+test('idle groups do not hide a later group that has members', () => {
+  const fixture = new Fixture(1_000);
+  fixture.commit(100, [5]);
+  fixture.fixture.join({ groupId: 'running', version: 3 });
+  assert.ok(fixture.count(metrics.members) < 100);
+  assert.deepEqual(fixture.samples(metrics.members).next().value, [['running'], 1]);
+});

@@ -25,6 +25,7 @@ import {
   committedTopics,
   sharedTopics,
 } from '../host/coordinator/committed-topics.ts';
+import { activeFirst, type HostedGroup } from '../core/group/active-first.ts';
 
 export interface GroupGaugeDependencies {
   readonly groups: Pick<CoordinatorHost, 'shards'>;
@@ -45,6 +46,7 @@ export class GroupGauges {
   readonly #clock: { wall(): number };
   /** Number of groups in the last reading. */
   #shown = 0;
+  #hasHiddenGroups = false;
 
   constructor(dependencies: GroupGaugeDependencies, clock: { wall(): number }) {
     this.#dependencies = dependencies;
@@ -94,22 +96,25 @@ export class GroupGauges {
     for (const machine of this.#machines()) for (const group of machine.groups()) yield groupOverview(group);
   }
 
+  *#hosted(): Generator<HostedGroup> {
+    if (this.#hasHiddenGroups) return yield* activeFirst([...this.#machines()]);
+    for (const machine of this.#machines()) for (const group of machine.groups()) yield [machine, group];
+  }
+
   /** Returns the same groups for every metric, as long as no group is created or deleted. Each group has all its partitions. */
   *#groups(): Generator<ShownGroup> {
     const { replicas } = this.#dependencies;
     let groupsLeft = groupsShownMax;
     let partitionsLeft = groupPartitionsShownMax;
-    for (const machine of this.#machines()) {
-      for (const group of machine.groups()) {
-        const { groupId, members } = group;
-        const isShare = isShareGroup(group);
-        const topics = isShare
-          ? sharedTopics(replicas, group)
-          : committedTopics(replicas, machine.committed(groupId));
-        for (const { topic } of topics) partitionsLeft -= topic.replicas.length;
-        if (groupsLeft-- === 0 || partitionsLeft < 0) return;
-        yield { groupId, memberCount: members.size, topics, isShare };
-      }
+    for (const [machine, group] of this.#hosted()) {
+      const { groupId, members } = group;
+      const isShare = isShareGroup(group);
+      const topics = isShare
+        ? sharedTopics(replicas, group)
+        : committedTopics(replicas, machine.committed(groupId));
+      for (const { topic } of topics) partitionsLeft -= topic.replicas.length;
+      if (groupsLeft-- === 0 || partitionsLeft < 0) return;
+      yield { groupId, memberCount: members.size, topics, isShare };
     }
   }
 
@@ -124,6 +129,7 @@ export class GroupGauges {
       yield [[groupId], memberCount];
     }
     this.#shown = shown;
+    this.#hasHiddenGroups = shown < this.#groupCount();
   }
 
   *#groupsByState(): Generator<MetricSample> {

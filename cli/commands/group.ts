@@ -112,10 +112,17 @@ function deleteVerb(): Command {
     .alias('rm')
     .argument('<group...>', 'names of the groups')
     .option('-y, --yes', 'do not ask for confirmation', false)
+    .option(
+      '--prefix',
+      'delete all groups without members whose names begin with one of the arguments',
+      false,
+    )
     .option('--if-exists', 'succeed if a group does not exist', false)
     .option('--dry-run', 'check that the groups can be deleted, but delete nothing', false)
-    .action(async (names: string[], options: Common & DeleteOptions) => {
-      const { deleteCommand } = await import('../group/delete.ts');
+    .action(async (names: string[], options: Common & DeleteOptions & { readonly prefix: boolean }) => {
+      const deleteCommand = options.prefix
+        ? (await import('../group/delete-by-prefix.ts')).deleteByPrefixCommand
+        : (await import('../group/delete.ts')).deleteCommand;
       await withCluster(options, (cluster) => deleteCommand(cluster, names, options));
     });
 }

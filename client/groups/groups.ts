@@ -53,3 +53,23 @@ export function deleteGroup(cluster: Cluster, groupId: string): Promise<void> {
     if (code !== errorCode.NONE) throw new ApiError(code, `group ${groupId}`);
   });
 }
+
+const deletionsPerRequest = 500;
+
+/** Deletes many groups at the coordinators that have listed them. Returns the error codes of the groups that remain. */
+export async function deleteListedGroups(
+  cluster: Cluster,
+  groups: readonly GroupListing[],
+): Promise<ReadonlyMap<string, number>> {
+  const errors = new Map<string, number>();
+  for (const [brokerId, listed] of Map.groupBy(groups, ({ coordinator }) => coordinator))
+    for (let from = 0; from < listed.length; from += deletionsPerRequest) {
+      const groupsNames = listed.slice(from, from + deletionsPerRequest).map(({ groupId }) => groupId);
+      const { results } = await cluster.retry(async () =>
+        (await cluster.node(brokerId)).request(deleteGroupsApi, deleteGroupsRequest({ groupsNames })),
+      );
+      for (const { groupId, errorCode: code } of results)
+        if (code !== errorCode.NONE && code !== errorCode.GROUP_ID_NOT_FOUND) errors.set(groupId, code);
+    }
+  return errors;
+}

@@ -15,6 +15,7 @@ type Tree<Value> = Node<Value> | undefined;
 
 const delta = 3;
 const ratio = 2;
+const cachedSizeMin = 8;
 
 const sizeOf = (tree: Tree<unknown>): number => (tree === undefined ? 0 : tree.size);
 
@@ -73,6 +74,7 @@ const first = <Value>(tree: Node<Value>): Node<Value> => (tree.left === undefine
 const last = <Value>(tree: Node<Value>): Node<Value> => (tree.right === undefined ? tree : last(tree.right));
 
 export class SortedMap<Value> {
+  static readonly #empty = new SortedMap<unknown>(undefined);
   readonly #root: Tree<Value>;
 
   private constructor(root: Tree<Value>) {
@@ -80,7 +82,21 @@ export class SortedMap<Value> {
   }
 
   static empty<Value>(): SortedMap<Value> {
-    return new SortedMap<Value>(undefined);
+    return SortedMap.#empty as SortedMap<Value>;
+  }
+
+  /** Returns a function that adds up a map. It caches the sums of subtrees, so a new version costs O(log n). */
+  static summing<Value>(amountOf: (value: Value, key: string) => number): (map: SortedMap<Value>) => number {
+    const sums = new WeakMap<Node<Value>, number>();
+    const sumOf = (tree: Tree<Value>): number => {
+      if (tree === undefined) return 0;
+      const known = tree.size < cachedSizeMin ? undefined : sums.get(tree);
+      if (known !== undefined) return known;
+      const sum = sumOf(tree.left) + amountOf(tree.value, tree.key) + sumOf(tree.right);
+      if (tree.size >= cachedSizeMin) sums.set(tree, sum);
+      return sum;
+    };
+    return (map) => sumOf(map.#root);
   }
 
   get size(): number {

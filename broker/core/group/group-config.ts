@@ -31,6 +31,8 @@ export interface GroupConfig {
   readonly shareSettings: (groupId: string) => ConsumerGroupSettings;
   /** True if the topic names the group in `caudal.retention.keep.for`. */
   readonly holdsRetention: (groupId: string, topic: string) => boolean;
+  /** True while the budget of groups is tight. */
+  readonly isMemoryShort?: () => boolean;
 }
 
 /** Maximum time for which the join request of a new member may be pending. Such a member has no id and cannot send heartbeats. */

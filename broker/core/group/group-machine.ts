@@ -100,6 +100,8 @@ import {
 } from './feature-rules.ts';
 import type { ShareRecordOutline } from './share-outline.ts';
 import type { GroupHandlers } from './group-kind.ts';
+import { noResize, type Resize, SizedMap } from '../../budget/sized-map.ts';
+import { classicGroupBytes, consumerGroupBytes, shareGroupBytes, storedGroupBytes } from './group-sizes.ts';
 
 /** Every command with its response. An undefined response means that the request is pending. */
 export type GroupCommands = FeatureGroupCommands & {
@@ -191,20 +193,26 @@ const handlers: GroupHandlers<GroupCommands, FullGroupView> = {
 };
 
 export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecord> {
-  readonly #groups = new Map<string, ClassicGroup>();
-  readonly #consumers = new Map<string, ConsumerGroup>();
-  readonly #shares = new Map<string, FeatureGroup>();
+  readonly #groups: Map<string, ClassicGroup>;
+  readonly #consumers: Map<string, ConsumerGroup>;
+  readonly #shares: Map<string, FeatureGroup>;
   readonly #deletedShares = new Map<string, number>();
   readonly #checks = new Map<string, SubscriptionCheck>();
   /** Last metadata record of each group. A group without one exists only by its offsets. */
-  readonly #stored = new Map<string, GroupMetadataValue>();
-  readonly #offsets = new CommittedOffsets();
-  readonly #pending = new PendingOffsets();
+  readonly #stored: Map<string, GroupMetadataValue>;
+  readonly #offsets: CommittedOffsets;
+  readonly #pending: PendingOffsets;
   readonly #deadlines = new Deadlines();
   readonly #view: FullGroupView & { loadedAtMs: number };
 
-  /** `catalog` and `rights` read the latest metadata. */
-  constructor(config: GroupConfig, catalog: TopicCatalog, rights?: ReadRights) {
+  /** `catalog` and `rights` read the latest metadata. `resize` learns each change of the memory of a group. */
+  constructor(config: GroupConfig, catalog: TopicCatalog, rights?: ReadRights, resize: Resize = noResize) {
+    this.#groups = new SizedMap(classicGroupBytes, resize);
+    this.#consumers = new SizedMap(consumerGroupBytes, resize);
+    this.#shares = new SizedMap<FeatureGroup>(shareGroupBytes, resize);
+    this.#stored = new SizedMap(storedGroupBytes, resize);
+    this.#offsets = new CommittedOffsets(resize);
+    this.#pending = new PendingOffsets(resize);
     this.#view = {
       config,
       catalog,

@@ -21,6 +21,8 @@ export interface ShareGroupOutline {
   readonly topics: {
     /** The partitions for which the group has progress. That progress is not stored in the group coordinator. */
     readonly initialized: TopicPartitions;
+    readonly initializing: TopicPartitions;
+    readonly losses: ReadonlyMap<string, ReadonlyMap<number, unknown>>;
     readonly lastResetId?: string;
   };
 }

@@ -20,9 +20,13 @@ import { startOffsetsOf } from '../share-groups/group/start-offsets.ts';
 import { describeBacklogs } from './backlogs.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { holdLimits } from './rules/expiry-rules.ts';
+import { activeFirst } from '../../core/group/active-first.ts';
+import type { GroupMachine } from '../../core/group/group-machine.ts';
 
 const refreshMs = 5_000;
 const groupsPerTurn = 100;
+/** A forecast with a long history. */
+const trendBytes = 4_000;
 
 interface Trend {
   readonly forecast: ExpiryForecast;
@@ -62,6 +66,8 @@ export class RetentionWatch {
   readonly #dependencies: ReaderDependencies;
   readonly #groups = new Map<string, WatchedGroup>();
   readonly #due: string[] = [];
+  /** The groups that get forecasts, if the memory does not suffice for all. */
+  #selected: ReadonlySet<string> | undefined;
 
   constructor(dependencies: ReaderDependencies) {
     this.#dependencies = dependencies;
@@ -72,7 +78,7 @@ export class RetentionWatch {
     const { groups, clock, timers } = this.#dependencies;
     const now = clock.monotonic();
     const group = this.#groupOf(groupId);
-    if (now - group.askedMs >= refreshMs) {
+    if (now - group.askedMs >= refreshMs && this.#selected?.has(groupId) !== false) {
       group.askedMs = now;
       if (this.#due.push(groupId) === 1) timers.atEndOfTurn(() => void this.refresh(this.#due.splice(0)));
     }
@@ -92,10 +98,26 @@ export class RetentionWatch {
 
   /** Samples all groups, and forgets those that are gone. */
   refreshAll(): Promise<void> {
-    const shards = [...this.#dependencies.groups.shards()];
-    const all = new Set(shards.flatMap(({ machine }) => Array.from(machine?.groupIds() ?? [])));
+    const machines = [...this.#dependencies.groups.shards()].flatMap(({ machine }) => machine ?? []);
+    this.#selected = this.#select(machines);
+    const all = this.#selected ?? new Set(machines.flatMap((machine) => [...machine.groupIds()]));
     for (const groupId of this.#groups.keys()) if (!all.has(groupId)) this.#groups.delete(groupId);
     return this.refresh([...all]);
+  }
+
+  /** Forecasts can be dropped, so they mostly use the free part of the budget. Returns undefined if all groups fit. */
+  #select(machines: readonly GroupMachine[]): ReadonlySet<string> | undefined {
+    const { limit, room } = this.#dependencies.groups.budget;
+    let left = Math.max(limit / 8, room) / trendBytes;
+    const selected = new Set<string>();
+    for (const [machine, { groupId }] of activeFirst(machines)) {
+      if (left <= 0) return selected;
+      selected.add(groupId);
+      const topics = machine.shareGroup(groupId)?.topics.initialized ?? machine.committed(groupId);
+      for (const { size } of topics.values()) left -= size;
+      if (topics.size === 0) left--;
+    }
+    return undefined;
   }
 
   async refresh(groupIds: readonly string[]): Promise<void> {
@@ -111,7 +133,8 @@ export class RetentionWatch {
         Array.from(byLeader, ([leader, positions]) => this.#sample(leader, positions, trends)),
       );
       const askedMs = this.#dependencies.clock.monotonic();
-      for (const [groupId, found] of trends) this.#groups.set(groupId, { askedMs, trends: found });
+      for (const [groupId, found] of trends)
+        if (this.#selected?.has(groupId) !== false) this.#groups.set(groupId, { askedMs, trends: found });
     }
   }
 
@@ -160,7 +183,7 @@ export class RetentionWatch {
 
   #groupOf(groupId: string): WatchedGroup {
     const group = this.#groups.get(groupId) ?? { askedMs: -Infinity, trends: new Map() };
-    this.#groups.set(groupId, group);
+    if (this.#selected?.has(groupId) !== false) this.#groups.set(groupId, group);
     return group;
   }
 

@@ -43,6 +43,8 @@ import {
 } from './topic-place.ts';
 import { isUnavailable, unavailable } from './unavailable.ts';
 import { RegistryWaits } from './waits.ts';
+import { SchemaMemory } from './schema-memory.ts';
+import { slowedMs } from '../../budget/stored-memory.ts';
 
 export interface RegistryHostOptions {
   readonly ports: BrokerPorts;
@@ -85,6 +87,7 @@ export class RegistryHost implements RegistryLog {
   readonly #options: RegistryHostOptions;
   readonly #waits: RegistryWaits;
   readonly #pages: ReplicaPages;
+  readonly #memory: SchemaMemory;
   readonly #writer: SchemasWriter;
   readonly #ends: CommittedEndOptions;
   /** Undefined if there can be no other brokers. */
@@ -102,10 +105,18 @@ export class RegistryHost implements RegistryLog {
     this.#waits = waits;
     this.#pages = pages;
     this.#calls = peers && new LeaderCalls(peers);
-    this.feed = new ViewFeed({ ...options, pages, waits, ask: (to, request) => this.#ask(to, request) });
+    this.#memory = new SchemaMemory(options.ports.budgets);
+    this.feed = new ViewFeed({
+      ...options,
+      memory: this.#memory.log,
+      pages,
+      waits,
+      ask: (to, request) => this.#ask(to, request),
+    });
     this.#writer = new SchemasWriter({
       ...options,
       feed: this.feed,
+      memory: this.#memory,
       waits,
       settingsProblem: () => (this.#ownsTopic() ? this.#settingsProblem() : foreignTopicProblem),
     });
@@ -245,6 +256,7 @@ export class RegistryHost implements RegistryLog {
   }
 
   async decide(change: RegistryChange): Promise<ChangeOutcome | RegistryUnavailable> {
+    if (this.#memory.slows(change)) await this.#options.tasks.sleep(slowedMs);
     const place = this.#place();
     const leader = place.kind === 'led' ? this.#pages.leaderOf(place.topicId) : undefined;
     if (place.kind !== 'led' || leader === undefined) return unavailable(notLeading().errorMessage!);

@@ -30,6 +30,7 @@ import type { RegistryUnavailable } from './service/service-ports.ts';
 import { type LedPlace, mirroredTopicProblem } from './topic-place.ts';
 import { unavailable } from './unavailable.ts';
 import type { RegistryWaits } from './waits.ts';
+import type { SchemaMemory } from './schema-memory.ts';
 
 export interface SchemasWriterOptions {
   readonly ports: { readonly clock: Clock; readonly crc32c: Crc32c; readonly logger: Logger };
@@ -42,6 +43,7 @@ export interface SchemasWriterOptions {
   readonly settingsProblem: () => string | undefined;
   readonly replicas: Pick<ReplicaManager, 'store' | 'scheduleFlush'>;
   readonly feed: ViewFeed;
+  readonly memory: SchemaMemory;
   readonly waits: RegistryWaits;
 }
 
@@ -118,7 +120,7 @@ export class SchemasWriter {
     change: RegistryChange,
     deadline: number,
   ): Promise<ChangeOutcome | RegistryUnavailable> {
-    const { ports, clusterId, image, feed, waits, settingsProblem } = this.#options;
+    const { ports, clusterId, image, feed, waits, memory, settingsProblem } = this.#options;
     const current = (): SchemasView | undefined => feed.viewAt(place, leader.stored.log.logEndOffset);
     for (;;) {
       await waits.until(() => leader.hasEnded || current() !== undefined, deadline);
@@ -141,7 +143,7 @@ export class SchemasWriter {
           kind: 'answered',
           response: new RegistryRefusal('operationNotPermitted', mirrored).response,
         };
-      const problem = settingsProblem();
+      const problem = settingsProblem() ?? memory.refusalOf(change, records);
       if (problem !== undefined) return unavailable(problem);
       // Two steps may have to come first: a jump over lost ids (`id-jumps.ts`), and a reservation of the new id (`id-reservations.ts`).
       // After either one, the loop decides again.

@@ -16,9 +16,11 @@ import type { ReplicaPages } from './replica-pages.ts';
 import { type ViewPorts, SchemasView } from './schemas-view.ts';
 import { isSamePlace, type LedPlace, placeOf } from './topic-place.ts';
 import type { RegistryWaits } from './waits.ts';
+import type { LogMemory } from '../../budget/stored-memory.ts';
 
 export interface ViewFeedOptions {
   readonly ports: ViewPorts;
+  readonly memory: LogMemory;
   readonly image: () => MetadataImage;
   readonly pages: ReplicaPages;
   readonly waits: RegistryWaits;
@@ -75,6 +77,7 @@ export class ViewFeed {
         this.#fed = new SchemasView(ports, topicId);
         this.served = topicId === undefined ? this.#fed : undefined;
         this.problem = undefined;
+        this.#charge();
         waits.wake();
       }
       if (topicId === undefined) {
@@ -116,6 +119,7 @@ export class ViewFeed {
     }
     this.problem = page.errorCode === errorCode.NONE ? undefined : (page.errorMessage ?? undefined);
     if (page.errorCode !== errorCode.NONE) return false;
+    if (!this.#hasRoom(view, page)) return false;
     await this.#take(view, page);
     return true;
   }
@@ -126,6 +130,7 @@ export class ViewFeed {
       const view = this.#fed!;
       const page = await pages.read(requestOf(view, topicId));
       if (page.errorCode !== errorCode.NONE || page.nextOffset <= view.nextOffset) return;
+      if (!this.#hasRoom(view, page)) return;
       await this.#take(view, page);
     }
   }
@@ -136,7 +141,26 @@ export class ViewFeed {
     // A page of the own replica has no leader epoch. So the view is unconfirmed until a leader sends the next page.
     view.confirmedEpoch = page.leaderEpoch;
     if (view.nextOffset >= page.endOffset) this.served = view;
+    this.#charge();
     this.#options.waits.wake();
+  }
+
+  #charge(): void {
+    const { memory } = this.#options;
+    const oldBytes = this.isLoading ? (this.served?.state.bytes ?? 0) : 0;
+    memory.resize('', this.#fed!.state.bytes + oldBytes - memory.bytes);
+    memory.isServing = !this.isLoading;
+  }
+
+  /** Stops the view before it exhausts the heap. The broker then serves everything else. */
+  #hasRoom(view: SchemasView, { endOffset }: FetchSchemasResponse): boolean {
+    const problem = this.#options.memory.loadProblem(view.nextOffset / endOffset);
+    if (problem === undefined) return true;
+    this.problem = `The registry cannot load the topic ${schemasTopicName}: ${problem}.`;
+    // The next attempt can use the memory of an old view.
+    if (this.isLoading) this.served = undefined;
+    this.#charge();
+    return false;
   }
 
   #rebuild(reason: string): void {

@@ -34,8 +34,14 @@ import type { PartitionVerifier } from './partition-verifier.ts';
 import { offsetsTopicName } from './internal-topics.ts';
 import { undeleteVersion } from '../../core/metadata/features.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
+import type { Budget } from '../../budget/budget.ts';
+import type { Budgets } from '../../budget/budgets.ts';
+import { StoredMemory } from '../../budget/stored-memory.ts';
+import { clientKey, type ClientRequest } from '../../budget/client-key.ts';
+import { growthOf } from '../../core/group/group-growth.ts';
 
 export interface CoordinatorHostOptions {
+  readonly budgets: Budgets;
   readonly metadata: MetadataView;
   readonly controller: ControllerGate;
   readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
@@ -60,7 +66,7 @@ export interface CoordinatorHostOptions {
 }
 
 /** A request that may have to wait for other members. */
-export interface WaitingRequest {
+export interface WaitingRequest extends ClientRequest {
   onClose(callback: () => void): void;
 }
 
@@ -71,6 +77,9 @@ const abortableVersion = 4;
 
 /** Groups of one request that may wait for the disk together. A request with more of them runs in slices. */
 const itemsAtOnce = 500;
+/** A command for all groups may fill the budget up to this fraction. A small one always runs. */
+const allGroupsShareMax = 9 / 8;
+const smallCommandShare = 1 / 64;
 
 export class CoordinatorHost {
   readonly #options: CoordinatorHostOptions;
@@ -85,18 +94,23 @@ export class CoordinatorHost {
     this.#options = options;
     this.#time = new DeadlineClock(clock, timers, () => this.shards());
     this.#losses = new LossFollower(options);
+    const memory = new StoredMemory(options.budgets, 'groups');
     const dependencies = {
       ...options,
+      memory,
       losses: this.#losses,
       store: replicas.store,
       scheduleFlush: () => replicas.scheduleFlush(),
       time: this.#time,
       // Broker settings are read once, here. Settings of a single group are read on each use.
-      config: groupConfigOf(
-        options.config,
-        () => metadata.image(),
-        (topic) => replicas.visibleTopicByName(topic)?.config,
-      ),
+      config: {
+        ...groupConfigOf(
+          options.config,
+          () => metadata.image(),
+          (topic) => replicas.visibleTopicByName(topic)?.config,
+        ),
+        isMemoryShort: () => memory.budget.isTight,
+      },
       catalog: new MetadataCatalog(() => metadata.image(), this.#losses.elections, this.#losses.ages),
       mayHaveRenames: () => metadata.image().features.has(undeleteVersion),
       writesOldOffsets: config().caudalOldOffsetRecordsEnable,
@@ -106,6 +120,7 @@ export class CoordinatorHost {
       metadata,
       replicas,
       shardFor: (partition) => new GroupShard(partition, dependencies),
+      memory,
       tasks: options.tasks,
       sweepIntervalMs: () => config().offsetsRetentionCheckIntervalMs,
     });
@@ -157,10 +172,11 @@ export class CoordinatorHost {
     groupId: string,
     name: Name,
     command: GroupCommands[Name]['command'],
+    sender?: ClientRequest,
   ): Promise<Answered<GroupCommands[Name]['response']>> {
     const shard = this.#shards.of(groupId);
     return shard instanceof GroupShard
-      ? shard.afterLoad(() => shard.ask(name, command))
+      ? shard.afterLoad(() => shard.askFor({ groupId, sender }, name, command))
       : Promise.resolve(shard);
   }
 
@@ -168,11 +184,12 @@ export class CoordinatorHost {
   async commitInTransaction(
     command: CommitInTransaction,
     { transactionalId, version }: { readonly transactionalId: string; readonly version: number },
+    sender?: ClientRequest,
   ): Promise<Answered<GroupCommands['commit']['response']>> {
     const shard = this.#shards.of(command.groupId);
     if (!(shard instanceof GroupShard)) return shard;
     const { producerId, producerEpoch } = command.transaction;
-    return shard.commitInTransaction(command, async (partition) => {
+    const confirm = async (partition: number): Promise<ErrorCode> => {
       const topics = [{ name: offsetsTopicName, partitions: [partition] }];
       const verifyOnly = version < implicitAddVersion;
       const codes = await this.#options.partitionVerifier.ask(
@@ -182,7 +199,8 @@ export class CoordinatorHost {
       const code = codes(offsetsTopicName, partition);
       // After this code, clients retry immediately. After NETWORK_EXCEPTION, they would look for another coordinator first.
       return code === errorCode.NETWORK_EXCEPTION ? errorCode.COORDINATOR_LOAD_IN_PROGRESS : code;
-    });
+    };
+    return shard.commitInTransaction(command, confirm, sender);
   }
 
   /** Ends a transaction in one partition of `__consumer_offsets`. */
@@ -208,7 +226,7 @@ export class CoordinatorHost {
     if (!(shard instanceof GroupShard)) return Promise.resolve(shard);
     const token = answerToken(++this.#tokens);
     const command = commandOf(token);
-    const answer = shard.afterLoad(() => shard.ask(name, command, token));
+    const answer = shard.afterLoad(() => shard.askFor({ groupId, sender: request, token }, name, command));
     request.onClose(() => shard.forget(token));
     return answer;
   }
@@ -240,7 +258,18 @@ export class CoordinatorHost {
     name: Name,
     command: GroupCommands[Name]['command'],
   ): Promise<Exclude<GroupCommands[Name]['response'], undefined>[] | CoordinatorRefusal> {
+    const { budget } = this;
+    let bytes = 0;
+    for (const { machine } of this.shards()) bytes += machine ? growthOf(machine.view, name, command) : 0;
+    if (bytes > Math.max(budget.limit * allGroupsShareMax - budget.used, budget.limit * smallCommandShare)) {
+      budget.note('refused', clientKey('', '', name));
+      return Promise.resolve(new CoordinatorRefusal(errorCode.COORDINATOR_NOT_AVAILABLE));
+    }
     return this.#shards.askAll((shard) => shard.ask(name, command));
+  }
+
+  get budget(): Budget {
+    return this.#options.budgets.groups;
   }
 
   /** Returns a unique text for the id of a new member. */

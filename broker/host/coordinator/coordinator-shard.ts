@@ -32,6 +32,8 @@ import type { ReadPath } from '../replication/read/read-path.ts';
 import type { DeadlineClock, Timed } from '../deadline-clock.ts';
 import { CoordinatorRefusal, HeldAnswers, type Sink } from './held-answers.ts';
 import { replayLog } from './log-replay.ts';
+import type { LogMemory } from '../../budget/stored-memory.ts';
+import { batchBaseOffset } from '../../../common/protocol/record-batch.ts';
 
 export type Answered<Response> = Exclude<Response, undefined> | CoordinatorRefusal;
 
@@ -114,6 +116,8 @@ export abstract class CoordinatorShard<
 
   /** A record that changes nothing when it is replayed. */
   protected abstract readonly probe: Rec;
+  /** The account of the machine, if it reports its size there. */
+  protected readonly memory: LogMemory | undefined;
   protected abstract newMachine(): Machine;
   protected abstract replayInto(machine: Machine): BatchReplay;
   /** The machine was loaded and is active. */
@@ -144,6 +148,8 @@ export abstract class CoordinatorShard<
   /** Does not reject when the load fails, but schedules another load. */
   async load(): Promise<void> {
     await this.#load();
+    // A compressed batch may have been applied after the close.
+    if (this.#state === 'closed') this.memory?.close();
     this.#releaseEarly();
   }
 
@@ -168,7 +174,7 @@ export abstract class CoordinatorShard<
     const began = clock.monotonic();
     const machine = this.newMachine();
     try {
-      await replayLog(log, readPath, timers.budget, this.replayInto(machine));
+      await replayLog(log, readPath, timers.budget, this.#withinMemory(this.replayInto(machine)));
     } catch (error) {
       if (!(error instanceof Error) || error.name === 'AssertionError') throw error;
       if (!log.closed) this.#fail(`the log cannot be loaded: ${error.message}`);
@@ -181,9 +187,22 @@ export abstract class CoordinatorShard<
     const now = this.#dependencies.time.now();
     this.#machine = machine;
     this.#state = 'active';
+    if (this.memory !== undefined) this.memory.isServing = true;
     this.onLoaded((clock.monotonic() - began) / 1000, now);
     const { topic, partition, logEndOffset: endOffset } = log;
     if (endOffset > 0) logger.debug('coordinator loaded', { topic, partition, endOffset });
+  }
+
+  /** Fails the load before it exhausts the heap. The broker then serves everything else. */
+  #withinMemory(replay: BatchReplay): BatchReplay {
+    const { logStartOffset, logEndOffset } = this.partition.stored.log;
+    return (bytes, start) => {
+      if (this.#state === 'closed') return undefined;
+      const readShare = (batchBaseOffset(bytes, start) - logStartOffset) / (logEndOffset - logStartOffset);
+      const problem = this.memory?.loadProblem(readShare);
+      if (problem !== undefined) throw new Error(problem);
+      return replay(bytes, start);
+    };
   }
 
   /** Decides at once. The promise resolves when the response may be sent. */
@@ -293,6 +312,7 @@ export abstract class CoordinatorShard<
     const retryInMs = backoffMs(this.#failures++, reloadDelayMs, reloadDelayMsMax);
     this.#machine = undefined;
     this.#state = 'failed';
+    this.memory?.clear();
     this.#refuseAll();
     if (log.closed) return;
     const { topic, partition } = log;
@@ -316,6 +336,7 @@ export abstract class CoordinatorShard<
   /** Another broker leads the partition now, or this broker stops. Responses that only wait for the disk are still sent. */
   close(): void {
     this.#state = 'closed';
+    this.memory?.close();
     this.#machine = undefined;
     this.#refuseWaiting();
     if (this.partition.stored.log.closed) this.#refuseAll();

@@ -10,6 +10,7 @@ import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { coordinatorPartition } from './coordinator-partition.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
+import type { StoredMemory } from '../../budget/stored-memory.ts';
 
 interface Shard {
   readonly partition: PartitionLeader;
@@ -24,6 +25,7 @@ export interface CoordinatorShardsOptions<OneShard> {
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly replicas: Pick<ReplicaManager, 'visibleTopicByName'>;
   readonly shardFor: (partition: PartitionLeader) => OneShard;
+  readonly memory?: StoredMemory;
   readonly tasks: Tasks;
   readonly sweepIntervalMs: () => number;
 }
@@ -75,6 +77,7 @@ export class CoordinatorShards<OneShard extends Shard> {
       this.#shards.set(index, shard);
       void shard.load();
     }
+    this.#options.memory?.reserveForFailover(this.#shards.size, replicas.filter(Boolean).length);
   }
 
   /** Returns the partition that stores `key`; undefined while the topic does not exist. */

@@ -26,8 +26,13 @@ import type { GroupObserver } from './group-observer.ts';
 import { markerOf, replayGroups, storedRuns } from './group-transactions.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
 import { applyObserved } from './observed-apply.ts';
+import type { AnswerToken } from '../../../common/base/machine.ts';
+import { LogMemory, slowedMs, type StoredMemory } from '../../budget/stored-memory.ts';
+import { type ClientKey, clientKey, clientOfRequest, type ClientRequest } from '../../budget/client-key.ts';
+import { growthOf } from '../../core/group/group-growth.ts';
 
 export interface GroupShardDependencies extends ShardDependencies {
+  readonly memory: StoredMemory;
   readonly observer: GroupObserver;
   readonly config: GroupConfig;
   readonly catalog: TopicCatalog;
@@ -49,6 +54,13 @@ export type CommitInTransaction = CommitCommand & { readonly transaction: Commit
 
 export type DeletedTopics = GroupCommands['topicsDeleted']['command']['topics'];
 
+interface GroupCall {
+  readonly groupId: string;
+  /** Undefined for the work of the broker, such as a mirror. */
+  readonly sender?: ClientRequest | undefined;
+  readonly token?: AnswerToken;
+}
+
 const sweptGroups = 100;
 /**
  * Maximum number of topics whose deletion is remembered during a load. The offsets of further deleted topics are removed when they
@@ -59,6 +71,7 @@ const deletedTopicsKept = 10_000;
 export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, GroupRecord> {
   /** No topic has an empty name. */
   protected override readonly probe: GroupRecord = offsetTombstone('', '', 0);
+  protected override readonly memory: LogMemory;
   readonly #dependencies: GroupShardDependencies;
   /** Buffer for the encoding of records. */
   readonly #writer = new Writer(512);
@@ -67,11 +80,12 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
   constructor(partition: PartitionLeader, dependencies: GroupShardDependencies) {
     super(partition, dependencies, dependencies.config.offsetsCommitTimeoutMs);
     this.#dependencies = dependencies;
+    this.memory = new LogMemory(dependencies.memory);
   }
 
   protected override newMachine(): GroupMachine {
     const { config, catalog, rights } = this.#dependencies;
-    return new GroupMachine(config, catalog, rights);
+    return new GroupMachine(config, catalog, rights, this.memory.resize);
   }
 
   protected override replayInto(machine: GroupMachine): BatchReplay {
@@ -112,6 +126,32 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
     }
   }
 
+  /** Like `ask`, within the budget. A slowed client waits for its response, so that its commits stay in order. */
+  askFor<Name extends GroupCommandName>(
+    { groupId, sender, token }: GroupCall,
+    name: Name,
+    command: GroupCommands[Name]['command'],
+  ): Promise<Answered<GroupCommands[Name]['response']>> {
+    const { machine } = this;
+    const { memory: all, nodeTasks } = this.#dependencies;
+    let client: ClientKey | undefined;
+    const payer = (): ClientKey => (client ??= sender ? clientOfRequest(sender) : clientKey('', '', name));
+    const bytes = machine !== undefined && all.budget.isTight ? growthOf(machine.view, name, command) : 0;
+    const isKnown = machine?.anyGroup(groupId) !== undefined;
+    const admission =
+      bytes === 0 ? 'go' : all.admit(bytes, payer(), isKnown ? this.memory.heldIn(groupId) : Infinity);
+    if (admission === 'refuse') {
+      all.budget.note('refused', payer());
+      return Promise.resolve(new CoordinatorRefusal(errorCode.COORDINATOR_LOAD_IN_PROGRESS));
+    }
+    this.memory.payer = sender === undefined && isKnown ? undefined : payer;
+    const answer = this.ask(name, command, token);
+    this.memory.payer = undefined;
+    if (admission === 'go') return answer;
+    all.budget.note('slowed', payer());
+    return nodeTasks.sleep(slowedMs).then(() => answer);
+  }
+
   /**
    * Commits offsets in a transaction. Before the first ones, `confirm` asks the coordinator of the transaction if it has this partition.
    * Otherwise no marker would ever come, and the offsets would be pending forever.
@@ -119,6 +159,7 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
   async commitInTransaction(
     command: CommitInTransaction,
     confirm: (partition: number) => Promise<ErrorCode>,
+    sender?: ClientRequest,
   ): Promise<Answered<CommitResult>> {
     const { partition } = this;
     const { verifications } = partition;
@@ -137,7 +178,7 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
       if (!isOpen && !partition.hasEnded && verifications.check(first, verification) !== undefined)
         return new CoordinatorRefusal(errorCode.INVALID_TXN_STATE);
     }
-    const answer = this.ask('commit', command);
+    const answer = this.askFor({ groupId: command.groupId, sender }, 'commit', command);
     if (producers.isInTransaction(producerId, producerEpoch)) verifications.end(producerId);
     return answer;
   }

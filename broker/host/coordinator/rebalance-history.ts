@@ -1,9 +1,10 @@
 // The last rebalances of each group that this broker coordinates, since the start of the broker. The entry of a group is removed
-// with the group.
+// with the group, or when `groupsShownMax` other groups have rebalanced since.
 
 import type { RebalanceReason } from '../../core/group/rebalance-reason.ts';
 import type { GroupRebalance } from '../../../common/admin-api/group-status.ts';
 import { type GroupObserver, noGroupObserver } from './group-observer.ts';
+import { groupsShownMax } from '../../limits.ts';
 
 const keptMax = 20;
 const recentMs = 300_000;
@@ -44,7 +45,9 @@ export class RebalanceHistory {
       ...noGroupObserver,
       onRebalance: (groupId: string, reason: RebalanceReason) => {
         const all = [...this.recent(groupId), { timeMs: this.#clock.wall(), reason }];
+        this.#kept.delete(groupId);
         this.#kept.set(groupId, all.slice(-keptMax));
+        if (this.#kept.size > groupsShownMax) this.#kept.delete(this.#kept.keys().next().value!);
       },
       onGroupGone: (groupId) => void this.#kept.delete(groupId),
     };

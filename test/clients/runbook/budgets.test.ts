@@ -54,11 +54,7 @@ scenario('A client fills a budget', async (page, context) => {
   assert.equal(await isServed(broker.bootstrap, ADDRESS), true);
 
   const PREFIX = 'reply-';
-  await page.run(
-    broker,
-    "caudal group list --state Empty -o name | grep '^PREFIX' | xargs -r -n 1000 caudal group delete --yes",
-    { PREFIX },
-  );
+  await page.run(broker, 'caudal group delete --prefix PREFIX --yes', { PREFIX });
   assert.equal(await succeed(broker, 'caudal group list -o name'), 'billing\n');
   await page.run(
     broker,

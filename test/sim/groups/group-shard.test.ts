@@ -28,6 +28,8 @@ import type { LogFixture } from '../log/log-fixture.ts';
 import { CoordinatorBench } from './coordinator-bench.ts';
 import { subscription, testConfig } from '../../support/groups/group-fixture.ts';
 import { TopicTable } from '../../support/groups/topic-table.ts';
+import { StoredMemory } from '../../../broker/budget/stored-memory.ts';
+import { createBudgets } from '../../../broker/budget/budgets.ts';
 
 const commitOf = (offset: number): GroupCommands['commit']['command'] => ({
   apiVersion: 8,
@@ -56,6 +58,7 @@ class Bench extends CoordinatorBench {
     this.shard = new GroupShard(this.partition, {
       mayHaveRenames: () => false,
       ...this.dependencies,
+      memory: new StoredMemory(createBudgets(), 'groups'),
       observer: noGroupObserver,
       config: testConfig,
       catalog: new TopicTable(),

@@ -64,7 +64,11 @@ export function emptyGroup(groupId: string, stateTimestamp?: WallMs): ClassicGro
     protocolType: undefined,
     protocolName: undefined,
     leader: undefined,
-    ...nobody,
+    // With a spread, each group would need a second object for its fields.
+    members: nobody.members,
+    staticMembers: nobody.staticMembers,
+    pendingMembers: nobody.pendingMembers,
+    pendingSync: nobody.pendingSync,
     awaitingJoin: 0,
     initialDelay: undefined,
     newMemberAdded: false,

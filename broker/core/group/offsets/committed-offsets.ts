@@ -7,15 +7,26 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
 import type { OffsetCommitRecord } from '../group-records.ts';
+import { noResize, type Resize } from '../../../budget/sized-map.ts';
+import { itemBytes, offsetBytes } from '../group-sizes.ts';
 
 export type TopicOffsets = ReadonlyMap<string, ReadonlyMap<number, OffsetCommitValue>>;
 
 const nothing: TopicOffsets = new Map();
 
+/** The only topic of a group also pays for the map of topics. */
+const topicBytes = (topic: string, others: TopicOffsets): number =>
+  topic.length + itemBytes.map * (others.size === 0 ? 2 : 1);
+
 export class CommittedOffsets {
   readonly #groups = new Map<string, Map<string, Map<number, OffsetCommitValue>>>();
   /** For each value that repeats the offset before it: the time of the first commit of that offset. */
   readonly #firstCommits = new WeakMap<OffsetCommitValue, number>();
+  readonly #resize: Resize;
+
+  constructor(resize: Resize = noResize) {
+    this.#resize = resize;
+  }
 
   get(groupId: string, topic: string, partition: number): OffsetCommitValue | undefined {
     return this.#groups.get(groupId)?.get(topic)?.get(partition);
@@ -46,6 +57,7 @@ export class CommittedOffsets {
     const before = this.get(key.group, key.topic, key.partition);
     if (value !== null && before?.offset === value.offset && before.topicId === value.topicId)
       this.#firstCommits.set(value, this.movedAt(before));
+    this.#resize(key.group, offsetBytes(value) - offsetBytes(before));
     if (value === null) this.#remove(key.group, key.topic, key.partition);
     else this.#partitions(key.group, key.topic).set(key.partition, value);
   }
@@ -54,7 +66,10 @@ export class CommittedOffsets {
     let topics = this.#groups.get(groupId);
     if (topics === undefined) this.#groups.set(groupId, (topics = new Map()));
     let partitions = topics.get(topic);
-    if (partitions === undefined) topics.set(topic, (partitions = new Map()));
+    if (partitions === undefined) {
+      this.#resize(groupId, topicBytes(topic, topics));
+      topics.set(topic, (partitions = new Map()));
+    }
     return partitions;
   }
 
@@ -63,7 +78,9 @@ export class CommittedOffsets {
     const partitions = topics?.get(topic);
     if (topics === undefined || partitions === undefined) return;
     partitions.delete(partition);
-    if (partitions.size === 0) topics.delete(topic);
+    if (partitions.size > 0) return;
+    topics.delete(topic);
+    this.#resize(groupId, -topicBytes(topic, topics));
     if (topics.size === 0) this.#groups.delete(groupId);
   }
 }

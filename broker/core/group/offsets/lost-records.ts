@@ -37,9 +37,14 @@ export function afterExpiry(mark: LossMark, committed: number, expiry: Expiry, n
 export function lossRecords(view: GroupView, expiries: readonly Expiry[], now: WallMs): OffsetCommitRecord[] {
   const byTopic = Map.groupBy(expiries, ({ topicId }) => view.catalog.visibleById(topicId)?.name);
   const records: OffsetCommitRecord[] = [];
+  const isMemoryShort = view.config.isMemoryShort?.() === true;
   for (const group of view.offsets.groupIds()) {
+    // Each leaked group falls behind, and its marks would take many times the memory of its offsets.
+    const mayBeLeaked =
+      isMemoryShort && (view.consumers.get(group) ?? view.groups.get(group))?.members.size === 0;
     const offsets = view.offsets.topics(group);
     for (const [name, partitions] of offsets) {
+      if (mayBeLeaked && !view.config.holdsRetention(group, name)) continue;
       const changed = new Map<number, LossMark>();
       for (const expiry of byTopic.get(name) ?? []) {
         const { topicId, partition } = expiry;

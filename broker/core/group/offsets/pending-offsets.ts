@@ -4,9 +4,14 @@
 import type { OffsetCommitKey } from '../../../../common/protocol/generated/record/offset-commit-key.ts';
 import type { TransactionMarker } from '../../../../common/protocol/transaction-marker.ts';
 import type { OffsetCommitRecord, PendingOffsetRecord } from '../group-records.ts';
+import { noResize, type Resize } from '../../../budget/sized-map.ts';
+import { itemBytes, offsetBytes } from '../group-sizes.ts';
 
 /** Topic names have no slash. */
 const textOf = ({ group, topic, partition }: OffsetCommitKey): string => `${partition}/${topic}/${group}`;
+
+const bytesOf = (text: string, { value }: PendingOffsetRecord): number =>
+  itemBytes.pendingOffset + text.length + offsetBytes(value);
 
 export class PendingOffsets {
   /** By producer, and then by partition and group. */
@@ -15,6 +20,11 @@ export class PendingOffsets {
   readonly #writers = new Map<string, Set<number>>();
   /** Number of pending offsets of each group. */
   readonly #counts = new Map<string, number>();
+  readonly #resize: Resize;
+
+  constructor(resize: Resize = noResize) {
+    this.#resize = resize;
+  }
 
   isPending(key: OffsetCommitKey): boolean {
     return this.#writers.size > 0 && this.#writers.has(textOf(key));
@@ -51,6 +61,7 @@ export class PendingOffsets {
     let transaction = this.#transactions.get(producerId);
     if (transaction === undefined) this.#transactions.set(producerId, (transaction = new Map()));
     transaction.set(text, record);
+    this.#resize(key.group, bytesOf(text, record));
     const writers = this.#writers.get(text);
     if (writers === undefined) this.#writers.set(text, new Set([producerId]));
     else writers.add(producerId);
@@ -62,6 +73,7 @@ export class PendingOffsets {
     const record = transaction?.get(text);
     if (transaction === undefined || record === undefined) return;
     transaction.delete(text);
+    this.#resize(record.key.group, -bytesOf(text, record));
     if (transaction.size === 0) this.#transactions.delete(producerId);
     const writers = this.#writers.get(text)!;
     writers.delete(producerId);

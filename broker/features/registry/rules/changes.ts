@@ -6,6 +6,7 @@ import type { ConfigUpdate } from './bodies.ts';
 import type { JsonFields } from './contracts.ts';
 import type { RegistryRecord } from './records.ts';
 import type { SchemaContent } from './schema-content.ts';
+import type { ClientKey } from '../../../budget/client-key.ts';
 
 /** The state that the checks of a new version have read. They ran outside of the decision, so it may have changed since then. */
 export interface CheckedState {
@@ -26,6 +27,8 @@ export interface NewVersion {
   readonly version: number | undefined;
   /** Of an import: the GUID in the other registry, if that is known, and its empty metadata and rule set. */
   readonly imported?: { readonly guid: string | undefined; readonly emptyParts: JsonFields | undefined };
+  /** The budget charges it for the version. */
+  readonly client?: ClientKey;
   readonly checked: CheckedState;
   /** The versions with which the schema was found compatible. */
   readonly compared: readonly number[];

@@ -27,6 +27,9 @@ import {
 } from './state/stored-subject.ts';
 import { contextOf, defaultContext, qualified } from './subject-names.ts';
 
+/** A version, subject, config or mode, without its stored value. */
+const entryBytes = 300;
+
 interface ContextState {
   readonly name: string;
   /** An id has several schemas only if another registry has assigned it twice, or has stored it with several GUIDs. */
@@ -71,12 +74,20 @@ export class RegistryState {
   readonly #counts = { subjects: 0, versions: 0, ids: 0, characters: 0 };
   /** The result of the last call of `sortedSubjects`, and the subjects that were added since then. */
   #listing: { readonly sorted: readonly StoredSubject[]; readonly added: Set<StoredSubject> } | undefined;
+  #savedCharacters = 0;
   #skippedId = 0;
   #revision = 0;
   #skipMark: string | undefined;
 
   get counts(): RegistryCounts {
     return this.#counts;
+  }
+
+  /** Estimates the memory. */
+  get bytes(): number {
+    const { versions, characters } = this.#counts;
+    const entries = versions + this.#subjects.size + this.#configs.size + this.#modes.size;
+    return entries * entryBytes + characters - this.#savedCharacters;
   }
 
   /** Grows with each record that may have changed the state. */
@@ -330,6 +341,7 @@ export class RegistryState {
       this.#referrers[action](`${version} ${qualified(subject, schema.context)}`, schema);
     this.#counts.ids += schemas.size - idsBefore;
     this.#counts.characters += action === 'add' ? schema.characters : -schema.characters;
+    this.#savedCharacters += action === 'add' ? schema.savedCharacters : -schema.savedCharacters;
   }
 
   #raiseHighestId(name: string, id: number): void {

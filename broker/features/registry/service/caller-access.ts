@@ -7,6 +7,7 @@ import type { RegistryState } from '../rules/registry-state.ts';
 import { aliasTarget } from '../rules/api/scopes.ts';
 import { topicOfSubject } from '../rules/subject-names.ts';
 import type { RegistryRights, SubjectRight } from './service-ports.ts';
+import { type ClientKey, clientKey } from '../../../budget/client-key.ts';
 
 export class CallerAccess {
   readonly #rights: RegistryRights;
@@ -15,6 +16,10 @@ export class CallerAccess {
   constructor(rights: RegistryRights, caller: RegistryCaller) {
     this.#rights = rights;
     this.#caller = caller;
+  }
+
+  get client(): ClientKey {
+    return clientKey(this.#caller.host, this.#caller.principal.replace(/^User:/, ''));
   }
 
   may(right: SubjectRight, subject: string): boolean {

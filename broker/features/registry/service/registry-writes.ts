@@ -203,6 +203,7 @@ export class RegistryWrites {
       ...(id !== undefined && { imported: importedParts(call, proposal) }),
       checked,
       compared: numbers,
+      client: call.access.client,
     });
     if (outcome.kind === 'outdated') return undefined;
     const { response } = outcome;

@@ -14,7 +14,7 @@ import type { RequestDeadlines } from '../../../host/replication/request-deadlin
 import type { ShareStates } from '../share-states.ts';
 
 export interface ShareLeaderDependencies
-  extends Pick<BrokerPorts, 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression'> {
+  extends Pick<BrokerPorts, 'budgets' | 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression'> {
   readonly tasks: Tasks;
   readonly replicas: ReplicaManager;
   /** `mayBeReplaced` is true if this broker's session with the controller has expired. */

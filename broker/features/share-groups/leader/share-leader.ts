@@ -41,6 +41,7 @@ import { SharePartitionRegistry } from './share-partition-registry.ts';
 import { partitionId, type SessionPartition, type ShareSession } from './share-session.ts';
 import { type SessionConnection, type SessionName, sessionEpoch, ShareSessions } from './share-sessions.ts';
 import { succeeded } from './state-writer.ts';
+import { clientOfRequest, type ClientRequest } from '../../../budget/client-key.ts';
 
 /** The result for one partition in a ShareFetch or ShareAcknowledge response. */
 export interface PartitionOutcome {
@@ -89,7 +90,10 @@ export class ShareLeader {
   constructor(dependencies: ShareLeaderDependencies) {
     this.#dependencies = dependencies;
     this.partitions = new SharePartitionRegistry(dependencies);
-    this.sessions = new ShareSessions(() => dependencies.config().groupShareMaxShareSessions);
+    this.sessions = new ShareSessions(
+      () => dependencies.config().groupShareMaxShareSessions,
+      dependencies.budgets.shares,
+    );
   }
 
   lockDurationOf(session: ShareSession): number {
@@ -101,12 +105,12 @@ export class ShareLeader {
   sessionFor(
     name: SessionName,
     request: ShareFetchRequest,
-    connection: SessionConnection,
+    sender: ClientRequest & { readonly connection: SessionConnection },
   ): ShareSession | ErrorCode {
     const { sessions } = this;
     const epoch = request.shareSessionEpoch;
     const session =
-      epoch === sessionEpoch.open ? sessions.open(name, connection) : sessions.resume(name, epoch);
+      epoch === sessionEpoch.open ? sessions.open(name, sender.connection) : sessions.resume(name, epoch);
     if (typeof session === 'number' || epoch === sessionEpoch.close) return session;
     const { size } = session.partitions;
     for (const { topicId, partitions } of request.topics)
@@ -114,7 +118,12 @@ export class ShareLeader {
     for (const { topicId, partitions } of request.forgottenTopicsData)
       for (const partition of partitions) session.forget(partitionId(topicId, partition));
     const hasGrown = session.partitions.size > size;
-    if (!hasGrown || !sessions.hasTooManyPartitions) return session;
+    if (epoch !== sessionEpoch.open && !hasGrown && request.forgottenTopicsData.length === 0) return session;
+    const unled = [...session.partitions.values()].filter(
+      ({ key }) => this.partitions.get(key) === undefined,
+    );
+    const isTooLarge = hasGrown && sessions.hasTooManyPartitions;
+    if (!isTooLarge && sessions.charge(session, clientOfRequest(sender), unled.length)) return session;
     sessions.close(session, 'closed');
     return errorCode.SHARE_SESSION_LIMIT_REACHED;
   }

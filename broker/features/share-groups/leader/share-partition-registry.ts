@@ -9,9 +9,16 @@ import type { PartitionLeader } from '../../../host/replication/partition-leader
 import { SharePartitionLeader } from './share-partition-leader.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import { notLeader } from './stored-state.ts';
+import type { ClientKey } from '../../../budget/client-key.ts';
+import { shareLimits } from '../../../limits.ts';
 
 const idOf = ({ groupId, topicId, partition }: SharePartitionKey): string =>
   `${topicId}:${partition}:${groupId}`;
+
+const noMemory: StateResult = {
+  errorCode: errorCode.SHARE_SESSION_LIMIT_REACHED,
+  errorMessage: 'The budget for share groups has no room for a partition without members.',
+};
 
 export class SharePartitionRegistry {
   readonly #dependencies: ShareLeaderDependencies;
@@ -44,15 +51,25 @@ export class SharePartitionRegistry {
     return this.#partitions.get(idOf(key));
   }
 
-  /** Returns the share partition, which is created if necessary, or the reason why this broker does not lead it. */
-  open(key: SharePartitionKey): SharePartitionLeader | StateResult {
+  /**
+   * Returns the share partition, which is created if necessary, or the reason why this broker does not lead it. Only members name a
+   * `client`. Metrics describe the partitions of all groups, so they must leave room for members.
+   */
+  open(key: SharePartitionKey, client?: ClientKey): SharePartitionLeader | StateResult {
     const leader = this.leaderOf(key);
     if ('errorCode' in leader) return leader;
     const id = idOf(key);
     let partition = this.#partitions.get(id);
     if (partition === undefined) {
+      const budget = this.#dependencies.budgets.shares;
+      if (client === undefined && budget.isTight) return noMemory;
+      const bytes = shareLimits.ledPartitionBytes + key.groupId.length;
+      const charged = budget.charge(bytes, client);
       const settings = this.settingsOf(key.groupId);
-      const onEnd = (): void => void this.#partitions.delete(id);
+      const onEnd = (): void => {
+        this.#partitions.delete(id);
+        budget.release(bytes, charged);
+      };
       partition = new SharePartitionLeader({
         dependencies: this.#dependencies,
         key,

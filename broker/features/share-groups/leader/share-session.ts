@@ -5,6 +5,7 @@ import type { SharePartitionKey, StateResult } from '../rules/state/share-state.
 import { SharePartitionLeader } from './share-partition-leader.ts';
 import type { SharePartitionRegistry } from './share-partition-registry.ts';
 import type { SessionEnd } from '../rules/partition/delivery-tracker.ts';
+import { type ClientKey, unknownClient } from '../../../budget/client-key.ts';
 
 export interface SessionPartition {
   readonly key: SharePartitionKey;
@@ -33,6 +34,9 @@ export class ShareSession {
   /** Ends the pending fetch of this session, if there is one. */
   cancelFetch: (() => void) | undefined;
   isClosed = false;
+  /** The account in the budget, and the amount that it holds for this session. */
+  client: ClientKey = unknownClient;
+  chargedBytes = 0;
   /** The partitions in which the member may hold locks, including those that it has left. `close` releases these locks. */
   readonly #visited = new Map<string, SharePartitionLeader>();
 
@@ -70,7 +74,7 @@ export class ShareSession {
    */
   join(one: SessionPartition, partitions: SharePartitionRegistry): SharePartitionLeader | StateResult {
     if (one.led !== undefined && one.led.error === undefined) return one.led;
-    const led = partitions.open(one.key);
+    const led = partitions.open(one.key, this.client);
     one.led = led instanceof SharePartitionLeader ? led : undefined;
     if (one.led === undefined) return led;
     one.led.attach(this.owner);

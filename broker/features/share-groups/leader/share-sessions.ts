@@ -11,6 +11,8 @@ import { errorCode, type ErrorCode } from '../../../../common/protocol/error-cod
 import { shareLimits } from '../../../limits.ts';
 import { ShareSession } from './share-session.ts';
 import type { SessionEnd } from '../rules/partition/delivery-tracker.ts';
+import type { Budget } from '../../../budget/budget.ts';
+import type { ClientKey } from '../../../budget/client-key.ts';
 
 export interface SessionName {
   readonly principal: string;
@@ -32,10 +34,12 @@ const ownerOf = ({ principal, groupId, memberId }: SessionName): string =>
 
 export class ShareSessions {
   readonly #sessionsMax: () => number;
+  readonly #budget: Budget;
   readonly #sessions = new Map<string, ShareSession>();
   readonly #ofConnection = new Map<number, Set<ShareSession>>();
 
-  constructor(sessionsMax: () => number) {
+  constructor(sessionsMax: () => number, budget: Budget) {
+    this.#budget = budget;
     this.#sessionsMax = sessionsMax;
   }
 
@@ -92,10 +96,28 @@ export class ShareSessions {
     return total > shareLimits.sessionPartitionsMax;
   }
 
+  /** Charges the present size of the session. Returns false if the budget refuses its growth, with `newLeaders` share partitions. */
+  charge(session: ShareSession, client: ClientKey, newLeaders: number): boolean {
+    const { sessionBytes, sessionPartitionBytes, ledPartitionBytes } = shareLimits;
+    const budget = this.#budget;
+    const bytes = sessionBytes + 2 * session.owner.length + session.partitions.size * sessionPartitionBytes;
+    const growth = bytes - session.chargedBytes + newLeaders * ledPartitionBytes;
+    if (growth > 0 && budget.admit(growth, client) === 'refuse') {
+      budget.note('refused', client);
+      return false;
+    }
+    budget.release(session.chargedBytes, session.client);
+    session.client = budget.charge(bytes, client);
+    session.chargedBytes = bytes;
+    return true;
+  }
+
   /** Ends the session and releases its locks. */
   close(session: ShareSession, reason: SessionEnd): void {
     this.#sessions.delete(session.owner);
     this.#ofConnection.get(session.connectionId)?.delete(session);
+    this.#budget.release(session.chargedBytes, session.client);
+    session.chargedBytes = 0;
     session.close(reason);
   }
 }

@@ -23,8 +23,11 @@ import type { ReplicaManager } from '../../../host/replication/replica-manager.t
 import type { StateRequest, StateResults } from './state-apis.ts';
 import { StateShard, type StateShardDependencies } from './state-shard.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
+import type { Budgets } from '../../../budget/budgets.ts';
+import { StoredMemory } from '../../../budget/stored-memory.ts';
 
 export interface ShareCoordinatorOptions extends Omit<ShardDependencies, 'store' | 'scheduleFlush' | 'time'> {
+  readonly budgets: Budgets;
   readonly tasks: Tasks;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly replicas: ReplicaManager;
@@ -40,6 +43,7 @@ export class ShareCoordinator {
     const { metadata, replicas, clock, timers, config } = options;
     const dependencies: StateShardDependencies = {
       ...options,
+      memory: new StoredMemory(options.budgets, 'shares'),
       store: replicas.store,
       scheduleFlush: () => replicas.scheduleFlush(),
       // Share state has no deadlines, so this clock gets an empty list of things to time.
@@ -56,6 +60,7 @@ export class ShareCoordinator {
       metadata,
       replicas,
       shardFor: (partition) => new StateShard(partition, dependencies),
+      memory: dependencies.memory,
       tasks: options.tasks,
       sweepIntervalMs: () => shareStateLimits.pruneIntervalMs,
     });

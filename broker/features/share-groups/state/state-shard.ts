@@ -35,9 +35,11 @@ import {
 } from '../../../host/coordinator/coordinator-shard.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import { LogMemory, type StoredMemory } from '../../../budget/stored-memory.ts';
 
 export interface StateShardDependencies extends ShardDependencies {
   readonly store: Pick<LogStore, 'append' | 'deleteRecordsBefore'>;
+  readonly memory: StoredMemory;
   readonly config: StateMachineConfig;
   readonly commitTimeoutMs: number;
 }
@@ -63,6 +65,7 @@ export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommand
     key: { groupId: '', topicId: zeroUuid, partition: 0 },
     value: null,
   };
+  protected override readonly memory: LogMemory;
   readonly #dependencies: StateShardDependencies;
   readonly #writer = new Writer(512);
   #isPruning = false;
@@ -70,10 +73,11 @@ export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommand
   constructor(partition: PartitionLeader, dependencies: StateShardDependencies) {
     super(partition, dependencies, dependencies.commitTimeoutMs);
     this.#dependencies = dependencies;
+    this.memory = new LogMemory(dependencies.memory);
   }
 
   protected override newMachine(): ShareStateMachine {
-    return new ShareStateMachine(this.#dependencies.config);
+    return new ShareStateMachine(this.#dependencies.config, this.memory.resize);
   }
 
   protected override replayInto(machine: ShareStateMachine): BatchReplay {

@@ -40,17 +40,22 @@ export function consumerGroupHeartbeatRoute({ groups, gate, image }: GroupDepend
           errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS,
           errorMessage: verdict.reason,
         });
-      const answer = await groups.ask(request.groupId, 'consumerHeartbeat', {
-        apiVersion,
-        request,
-        clientId: clientId ?? '',
-        clientHost: `/${connection.remoteAddress}`,
-        principal: access?.principal,
-        userGroups: access?.storedGroups,
-        uniqueId: groups.uniqueSuffix(),
-        isFirstOnConnection: !known.has(connection),
-        visible,
-      });
+      const answer = await groups.ask(
+        request.groupId,
+        'consumerHeartbeat',
+        {
+          apiVersion,
+          request,
+          clientId: clientId ?? '',
+          clientHost: `/${connection.remoteAddress}`,
+          principal: access?.principal,
+          userGroups: access?.storedGroups,
+          uniqueId: groups.uniqueSuffix(),
+          isFirstOnConnection: !known.has(connection),
+          visible,
+        },
+        { clientId, connection },
+      );
       if (answer instanceof CoordinatorRefusal) {
         return consumerGroupHeartbeatResponse({ errorCode: answer.errorCode });
       }

@@ -30,7 +30,8 @@ export function offsetCommitRoute({ groups, image }: GroupDependencies): AnyRout
     guard: (guards) => guards.offsetCommit,
     quota: { kind: 'request' },
     isWrite: false,
-    async handle(request, { apiVersion }) {
+    async handle(request, context) {
+      const { apiVersion } = context;
       const byId = apiVersion >= topicIdsVersion;
       const shown = ShownTopics.in(request.unknownTags);
       const hasChanged = ({ name, partitions }: OffsetCommitRequestTopic): boolean =>
@@ -40,15 +41,20 @@ export function offsetCommitRoute({ groups, image }: GroupDependencies): AnyRout
       if (shown !== undefined && request.topics.some(hasChanged))
         return offsetCommitResponse({ topics: committedTopics(request.topics, changedSincePlan) });
       const codes = await commitKnownTopics(image(), request.topics, byId, (topics) =>
-        groups.ask(request.groupId, 'commit', {
-          apiVersion,
-          groupId: request.groupId,
-          generation: request.generationIdOrMemberEpoch,
-          memberId: request.memberId,
-          groupInstanceId: request.groupInstanceId,
-          retentionTimeMs: request.retentionTimeMs,
-          topics,
-        }),
+        groups.ask(
+          request.groupId,
+          'commit',
+          {
+            apiVersion,
+            groupId: request.groupId,
+            generation: request.generationIdOrMemberEpoch,
+            memberId: request.memberId,
+            groupInstanceId: request.groupInstanceId,
+            retentionTimeMs: request.retentionTimeMs,
+            topics,
+          },
+          context,
+        ),
       );
       return offsetCommitResponse({ topics: committedTopics(request.topics, codes) });
     },

@@ -30,7 +30,8 @@ export function txnOffsetCommitRoute({ groups, image }: GroupDependencies): AnyR
     guard: (guards) => guards.txnOffsetCommit(txnTopicIdsVersion),
     quota: { kind: 'request' },
     isWrite: false,
-    async handle(request, { apiVersion: version }) {
+    async handle(request, context) {
+      const version = context.apiVersion;
       const { groupId, transactionalId, producerId, producerEpoch, memberId, groupInstanceId } = request;
       if (groupId === '')
         return txnOffsetCommitResponse({
@@ -53,6 +54,7 @@ export function txnOffsetCommitRoute({ groups, image }: GroupDependencies): AnyR
               transaction: { producerId, producerEpoch },
             },
             { transactionalId, version },
+            context,
           ),
       );
       const topics = committedTopics(request.topics, codes);

@@ -43,6 +43,15 @@ export class StoredSchema implements SchemaContent {
     return computed.filter((guid) => guid !== this.#guid);
   }
 
+  /** The part of `characters` that takes no memory, because another schema has the same text there. */
+  get savedCharacters(): number {
+    if (typeof this.#text === 'string') return 0;
+    const { headLength, middle, tailLength } = this.#text;
+    const hasContract = this.metadata !== undefined || this.ruleSet !== undefined;
+    // The stored value has escapes too. 200 characters stand for the objects of the edit.
+    return hasContract ? headLength + tailLength : this.characters - middle.length - 200;
+  }
+
   get text(): string {
     return wholeText(this.#text);
   }

@@ -36,14 +36,19 @@ export function shareGroupHeartbeatRoute({
       // During a reset of the offsets, a member would get records by the old state.
       if (stateWorker.isResetting(request.groupId))
         return response({ errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS });
-      const answer = await groups.ask(request.groupId, 'shareHeartbeat', {
-        request,
-        clientId: clientId ?? '',
-        clientHost: `/${connection.remoteAddress}`,
-        principal: access?.principal,
-        userGroups: access?.storedGroups,
-        isFirstOnConnection: !known.has(connection),
-      });
+      const answer = await groups.ask(
+        request.groupId,
+        'shareHeartbeat',
+        {
+          request,
+          clientId: clientId ?? '',
+          clientHost: `/${connection.remoteAddress}`,
+          principal: access?.principal,
+          userGroups: access?.storedGroups,
+          isFirstOnConnection: !known.has(connection),
+        },
+        { clientId, connection },
+      );
       if (answer instanceof CoordinatorRefusal) return response({ errorCode: answer.errorCode });
       if (answer.errorCode === errorCode.NONE) known.add(connection);
       return answer;

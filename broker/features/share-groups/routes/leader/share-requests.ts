@@ -118,7 +118,7 @@ export class ShareRequests {
     if (refusal !== undefined) return refusal;
     // The connection may have closed while the code was loaded. Nothing would end its session.
     if (context.isClosed()) return { errorCode: errorCode.SHARE_SESSION_NOT_FOUND };
-    const session = this.leader.sessionFor(name, request, context.connection);
+    const session = this.leader.sessionFor(name, request, context);
     return typeof session === 'number' ? { errorCode: session } : session;
   }
 

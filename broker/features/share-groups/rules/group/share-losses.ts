@@ -23,6 +23,7 @@ export function decideShareLosses(
 ): GroupDecision<void> {
   const group = view.shares.get(groupId);
   if (group === undefined) return answered(undefined);
+  if (group.members.size === 0 && view.config.isMemoryShort?.() === true) return answered(undefined);
   const losses = new Map(Array.from(group.topics.losses, ([topicId, marks]) => [topicId, new Map(marks)]));
   let hasLost = false;
   for (const expiry of expiries) {

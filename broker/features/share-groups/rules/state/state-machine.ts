@@ -37,6 +37,7 @@ import type { StateRecord } from './state-records.ts';
 import { deletedEpochField, initialOffsetField, offsetsEpochField } from './state-tags.ts';
 import { commandProblem } from './state-validation.ts';
 import { adaptedToLog } from './read-adaptation.ts';
+import { noResize, type Resize } from '../../../../budget/sized-map.ts';
 
 export type StateCommands = StateOperations & {
   /**
@@ -67,6 +68,10 @@ interface Entry {
   /** Number of update records since the last snapshot. */
   updates: number;
 }
+
+/** Estimates the memory. */
+const bytesOf = (entry: Entry | undefined): number =>
+  entry === undefined ? 0 : 1_000 + 2 * entry.key.groupId.length + 70 * entry.state.stateBatches.length;
 
 type Decided<Response> = Decision<StateRecord, Response>;
 type Change = Partial<Omit<ShareUpdateValue, 'snapshotEpoch'>>;
@@ -124,6 +129,7 @@ function completeCountAfter(
 
 export class ShareStateMachine implements ReplicatedMachine<StateCommands, StateRecord> {
   readonly #config: StateMachineConfig;
+  readonly #resize: Resize;
   /** The share partitions by coordinator key. `firstNeeded` relies on their order: the one with the oldest snapshot is first. */
   readonly #entries = new Map<string, Entry>();
 
@@ -149,7 +155,8 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     expire: () => ({ records: [], response: undefined }),
   };
 
-  constructor(config: StateMachineConfig) {
+  constructor(config: StateMachineConfig, resize: Resize = noResize) {
+    this.#resize = resize;
     this.#config = config;
   }
 
@@ -316,8 +323,14 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     return [snapshotOf(key, { ...state, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: now })];
   }
 
-  apply({ type, key, value }: StateRecord, offset: Offset): void {
-    const name = coordinatorKeyOf(key);
+  apply(record: StateRecord, offset: Offset): void {
+    const name = coordinatorKeyOf(record.key);
+    const before = bytesOf(this.#entries.get(name));
+    this.#apply(name, record, offset);
+    this.#resize(name, bytesOf(this.#entries.get(name)) - before);
+  }
+
+  #apply(name: string, { type, key, value }: StateRecord, offset: Offset): void {
     if (type === 'snapshot') {
       this.#entries.delete(name);
       if (value === null) return;
