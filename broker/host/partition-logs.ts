@@ -121,6 +121,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
     appendChunkBytes: limits.tailAppendChunkBytes,
   });
   const files = new FilePool(disk, table.files.segments, new IndexPages({ bytesMax: table.caches.indexes }));
+  files.clock = clock;
   files.onDamagedIndex = (segment) => logger.warn('a damaged index is rebuilt', { segment });
   try {
     const opened = await openLogStore({

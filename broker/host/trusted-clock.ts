@@ -22,6 +22,9 @@ const uncheckedStepMs = 1_000;
 const closeMs = clockToleranceMs / 2;
 /** An answer that has taken longer proves only that its time has passed. */
 const answerMsMax = 3_000;
+/** A start doubts its clock beyond these distances from the last time of its folder. */
+const behindFolderMsMax = 60_000;
+const aheadOfFolderMsMax = 7 * 86_400_000;
 
 /** A base is a wall clock minus the monotonic clock. It is constant while both run alike. */
 interface ClockBases {
@@ -46,6 +49,9 @@ export class TrustedClock implements Clock {
   #other: ClockBases | undefined;
   /** Monotonic. Infinity after a majority has contradicted the machine. */
   #distrustEndsAt = Infinity;
+  #contradictedAt = 0;
+  /** The time of an old folder. It delays expiry but proves no error, because the broker may have been off. */
+  #oldFolder: ClockBases | undefined;
 
   constructor({ clock, logger }: Pick<BrokerPorts, 'clock' | 'logger'>, hasPeers: boolean) {
     this.monotonic = clock.monotonic.bind(clock);
@@ -54,6 +60,21 @@ export class TrustedClock implements Clock {
     this.#outcome = hasPeers ? 'waiting' : 'alone';
     this.#checkedWallMs = clock.wall();
     this.#machineBase = this.#checkedWallMs - clock.monotonic();
+  }
+
+  /** Call it at the start, with the last time that the data folder has seen. */
+  compareWithFolder(folderMs: number | undefined): void {
+    if (folderMs === undefined) return;
+    const { wallMs, monotonicMs } = this.report();
+    const isAhead = wallMs - folderMs > aheadOfFolderMsMax;
+    if (!isAhead && folderMs - wallMs <= behindFolderMsMax) return;
+    const bases = { earliest: folderMs - monotonicMs, latest: folderMs - monotonicMs };
+    if (isAhead) this.#oldFolder = bases;
+    this.#distrustEndsAt = monotonicMs + distrustMs;
+    this.#contradict(
+      bases,
+      `it is ${isAhead ? 'over a week after' : 'before'} the last use of the data folder`,
+    );
   }
 
   wall(): WallMs {
@@ -90,7 +111,11 @@ export class TrustedClock implements Clock {
   /** How far the machine is ahead of the time that contradicts it. 0 if none does. */
   aheadMs(): number {
     this.report();
-    return this.#other === undefined ? 0 : this.#aheadOf(this.#other);
+    return this.#other === undefined || this.#other === this.#oldFolder ? 0 : this.#aheadOf(this.#other);
+  }
+
+  get contradictedForMs(): number {
+    return this.#other === undefined ? 0 : this.monotonic() - this.#contradictedAt;
   }
 
   /** Reads the clocks of the machine, and looks for a jump. */
@@ -123,6 +148,7 @@ export class TrustedClock implements Clock {
     if (!isAgreed && this.#hasAgreedTimeWithin(bases)) return;
     this.#outcome = isAgreed ? 'agreed' : 'disputed';
     this.#distrustEndsAt = isAgreed ? Infinity : monotonicMs + distrustMs;
+    this.#oldFolder = undefined;
     this.#contradict(this.#steady(bases), 'other brokers contradict it');
   }
 
@@ -148,11 +174,12 @@ export class TrustedClock implements Clock {
     if (isNear(other, this.#machineBase, isNew ? clockToleranceMs : closeMs) || !this.isEnabled())
       return this.#trustMachine();
     this.#other = other;
-    if (isNew)
-      this.#logger.warn('the clock of this machine is not trusted, so nothing expires by it', {
-        reason,
-        aheadMs: this.#aheadOf(other),
-      });
+    if (!isNew) return;
+    this.#contradictedAt = this.monotonic();
+    this.#logger.warn('the clock of this machine is not trusted, so nothing expires by it', {
+      reason,
+      aheadMs: this.#aheadOf(other),
+    });
   }
 
   #trustMachine(): void {

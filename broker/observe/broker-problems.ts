@@ -11,11 +11,13 @@ import {
 import { brokerStateOf } from '../core/metadata/brokers.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import type { NodeHealth } from '../host/node-health.ts';
+import type { TrustedClock } from '../host/trusted-clock.ts';
 
 export interface ProblemSources {
   readonly metadata: Pick<MetadataView, 'image'>;
   /** Undefined if this broker is a cluster of its own. */
   readonly health: Pick<NodeHealth, 'verdict'> | undefined;
+  readonly clock?: Pick<TrustedClock, 'aheadMs' | 'contradictedForMs'>;
 }
 
 const units = [
@@ -80,11 +82,21 @@ export function brokerProblemOf(finding: HealthFinding): BrokerProblem {
   };
 }
 
-export const brokerProblemsIn = ({ metadata, health }: ProblemSources): BrokerProblem[] =>
-  (health?.verdict.findings ?? []).map((finding) => {
+/** A single broker gets no verdict, but it notices a jump of its clock. */
+function findingsIn({ metadata, health, clock }: ProblemSources): readonly HealthFinding[] {
+  if (health !== undefined) return health.verdict.findings;
+  const [broker] = metadata.image().brokers.keys();
+  if (broker === undefined || clock === undefined || clock.aheadMs() === 0) return [];
+  const times = { forMs: clock.contradictedForMs, measuredMs: clock.aheadMs(), usualMs: 0 };
+  return [{ broker, cause: 'wrong-clock', outcome: 'reported', peers: [], ...times }];
+}
+
+export const brokerProblemsIn = (sources: ProblemSources): BrokerProblem[] =>
+  findingsIn(sources).map((finding) => {
     // A broker that cannot write asks for its demotion itself, so only the metadata shows it.
     const hasAsked =
-      refusesWrites(finding) && brokerStateOf(metadata.image().brokers, finding.broker) === 'shutting-down';
+      refusesWrites(finding) &&
+      brokerStateOf(sources.metadata.image().brokers, finding.broker) === 'shutting-down';
     return brokerProblemOf(hasAsked ? { ...finding, outcome: 'demoted' } : finding);
   });
 

@@ -16,6 +16,7 @@ import { onDemand } from '../host/on-demand.ts';
 import { RequestDeadlines } from '../host/replication/request-deadlines.ts';
 import { openStorage, type Storage, type StorageOptions } from '../host/storage.ts';
 import { isNewLogDir } from '../log/files/log-dir.ts';
+import { lastUseOf } from '../log/recovery/last-use.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { Authorizer } from '../server/access/authorizer.ts';
 import type { Conversions } from '../server/conversions.ts';
@@ -92,7 +93,6 @@ export function contextOf(opened: OpenedBroker): BrokerContext {
   const { metadata, controller } = opened.cluster;
   const config = (): BrokerConfig => configs.brokerConfig(metadata.image());
   opened.clock.isEnabled = () => config().caudalHealthEnable;
-  storage.store.context.files.clock = opened.clock;
   return {
     ...opened,
     brokerId: storage.identity.nodeId,
@@ -142,6 +142,7 @@ export async function openContext(
   const owner = ownerOf(loaded);
   const configs = new ConfigCache(owner);
   const directory = loaded.dataDirectories[0]!;
+  options.clock.compareWithFolder(lastUseOf(ports.disk, directory));
   const reasons: Partial<Record<'recovery' | 'cluster', (() => string | undefined) | undefined>> = {};
   options.onWait?.(() => (reasons.recovery ?? reasons.cluster)?.());
   const onWait: BrokerOptions['onWait'] = (reason) => (reasons.cluster = reason);

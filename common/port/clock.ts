@@ -9,6 +9,8 @@ export interface Clock {
   wall(): WallMs;
   /** Defined while the clock of the machine may be wrong. Only the clock of a broker knows that. */
   doubt?(): TimeRange | undefined;
+  /** True if `wall` may differ from the clock of the machine, which dates the files. */
+  readonly isContradicted?: boolean;
 }
 
 /** The true time is between these two. */

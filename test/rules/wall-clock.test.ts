@@ -43,6 +43,7 @@ const readings: Readonly<Record<string, number>> = {
   'log/kept/entry-builder.ts': 3,
   'log/kept/kept-store.ts': 1,
   'log/log-store.ts': 4,
+  'log/segment/segment.ts': 2,
   'log/producers/producer-expiry.ts': 3,
 
   // They only show a time or an age.

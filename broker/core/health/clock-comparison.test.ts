@@ -68,3 +68,14 @@ test('heartbeats that have waited for a paused controller do not set the time ba
 test('the first broker of a restored cluster waits for the others', () => {
   assert.equal(newComparison().judge({ wallMs: 0, monotonicMs: 0 }, [brokerId(1)], 3).outcome, 'waiting');
 });
+
+test('a clock of the majority is not named when that majority is lost, unless it jumps', () => {
+  const comparison = newComparison();
+  const namedAfter = (nowMs: number, skews: readonly Skew[]): number[] => {
+    round(comparison, nowMs, skews);
+    return comparison.findings(nowMs + freshMs).map(({ broker }) => broker);
+  };
+  assert.deepEqual(namedAfter(0, [dayMs, 0, 0]), [1]);
+  assert.deepEqual(namedAfter(60_000, [dayMs, 0, 'away']), [1]);
+  assert.deepEqual(namedAfter(61_000, [dayMs, -dayMs, 'away']), [1, 2]);
+});

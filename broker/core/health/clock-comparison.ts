@@ -45,6 +45,8 @@ export class ClockComparison {
   readonly #heard = new Map<BrokerId, HeardClock>();
   #wrong = new Map<BrokerId, { readonly aheadMs: number; readonly sinceMs: number }>();
   #tooFewSinceMs: number | undefined;
+  /** The last time of a majority, minus the monotonic clock. */
+  #agreedBase = Infinity;
 
   /** Each running broker reports within `freshMs`. */
   constructor(self: BrokerId, freshMs: number) {
@@ -109,7 +111,9 @@ export class ClockComparison {
   #noteWrong(times: ClockTimes, verdict: ClockVerdict, nowMs: number): void {
     const before = this.#wrong;
     this.#wrong = new Map();
+    if (verdict.outcome === 'agreed') this.#agreedBase = verdict.earliestMs - nowMs;
     for (const [broker, aheadMs] of wrongClocks(times, verdict))
-      this.#wrong.set(broker, { aheadMs, sinceMs: before.get(broker)?.sinceMs ?? nowMs });
+      if (Math.abs(times.get(broker)! - nowMs - this.#agreedBase) > clockToleranceMs)
+        this.#wrong.set(broker, { aheadMs, sinceMs: before.get(broker)?.sinceMs ?? nowMs });
   }
 }

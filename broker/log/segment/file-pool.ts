@@ -2,6 +2,7 @@
 // recently used file without a lease is closed first. Synchronous callers use a file until their next await; asynchronous callers
 // take a lease.
 
+import type { Clock } from '../../../common/port/clock.ts';
 import { type Disk, DiskError, type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
 import { IndexPages } from './index-pages.ts';
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
@@ -36,8 +37,8 @@ export async function syncAndRelease(lease: FileLease): Promise<void> {
 export class FilePool {
   /** With it, appends to these files count as verifications. A broker sets it after its recovery. */
   trust: TrustPorts | undefined;
-  /** While the clock of the machine is contradicted, an append must set the time of its file. */
-  clock: { readonly isContradicted: boolean } | undefined;
+  /** While the clock of the machine is contradicted, a change of a segment must set the time of its file. */
+  clock: Clock | undefined;
   /** Called once before the damaged indexes of a segment are rebuilt. */
   onDamagedIndex: ((logPath: string) => void) | undefined;
   readonly indexPages: IndexPages;

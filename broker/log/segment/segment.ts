@@ -111,7 +111,7 @@ export class Segment {
     if (hasGap) this.proof.add(buffers);
     const file = files.use(this.logPath);
     file.writeSync(buffers, this.size);
-    if (now !== undefined && files.clock?.isContradicted === true) file.setModifiedMs(now);
+    if (files.clock?.isContradicted === true) file.setModifiedMs(now ?? files.clock.wall());
     // Compaction appends without a time. Its copies are verified at their first read.
     if (files.trust !== undefined && now !== undefined)
       this.ranges.onAppend(file, buffers, batches.at(-1)!.lastOffset + 1, files.trust);
@@ -170,6 +170,8 @@ export class Segment {
   truncate(position: number, nextOffset: number): void {
     this.ranges.revokeFrom(position);
     this.context.files.use(this.logPath).truncate(position);
+    const { clock } = this.context.files;
+    if (clock?.isContradicted === true) this.context.files.use(this.logPath).setModifiedMs(clock.wall());
     // The truncation must be synced too. Otherwise the removed bytes, or zeros in their place, could reappear after a crash.
     this.syncedBytes = Math.min(this.syncedBytes, position) - 1;
     this.proof.replaceFrom(position, []);

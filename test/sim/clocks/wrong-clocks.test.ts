@@ -104,6 +104,23 @@ withFrequentChecks(
   },
 );
 
+scenario('a nearly full disk gives up kept records while two clocks disagree', async (actors) => {
+  const { cluster } = actors;
+  await withShortReplica(actors);
+  await electOther(actors);
+  await cluster.start([1]);
+  await cluster.until(() => !cluster.broker(1).storage.store.kept.isEmpty);
+  cluster.kill(1, 2, 3);
+  const { clock, disk } = cluster.machine(1);
+  clock.skewMs = monthMs;
+  await cluster.start([1, 2]);
+  await cluster.world.sleep(5_000);
+  const { kept } = cluster.broker(1).storage.store;
+  assert.equal(kept.isEmpty, false);
+  disk.capacityBytes = Math.ceil(disk.usedBytes * 1.01);
+  await cluster.until(() => kept.isEmpty);
+});
+
 withFrequentChecks('retention by size goes on while two clocks disagree', async ({ cluster, client }) => {
   await cluster.create(orders, [2], { 'retention.bytes': '1' });
   cluster.kill(1, 2, 3);
