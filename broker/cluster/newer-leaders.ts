@@ -21,7 +21,7 @@ export interface NewerLeadersOptions {
   readonly brokerId: BrokerId;
   readonly image: () => MetadataImage;
   readonly peers: Pick<BrokerPeers, 'call'>;
-  readonly replicas: Pick<ReplicaManager, 'storedTopic' | 'visibleReplicas'>;
+  readonly replicas: Pick<ReplicaManager, 'storedTopic' | 'pendingBytes'>;
 }
 
 type NewerLeader = Pick<PartitionImage, 'leader' | 'leaderEpoch' | 'isr'>;
@@ -46,6 +46,12 @@ export class NewerLeaders {
       options.tasks.run(() => this.#askNext());
       return Infinity;
     });
+  }
+
+  get hasFoundAny(): boolean {
+    // `image` forgets the leaders that the own metadata has by now.
+    if (this.#newer.size > 0) this.image();
+    return this.#newer.size > 0;
   }
 
   /** Call it repeatedly while the own image may be stale. */

@@ -18,6 +18,7 @@ import { ClusterOfThree } from '../../test/sim/world/cluster-of-three.ts';
 import { askBroker } from '../../test/sim/world/sim-request.ts';
 import { batchOf, record } from '../../test/support/wire/batch.ts';
 import { createTopicsOf, fetchOf, produceOf } from '../../test/support/wire/requests.ts';
+import { storageLimits } from '../limits.ts';
 
 function story(run: (cluster: ClusterOfThree) => Promise<void>): () => Promise<void> {
   return () => {
@@ -138,5 +139,70 @@ test(
     assert.equal(cluster.partition('orders', 2).leader, 2);
     const { topics } = await askerOf(cluster, 2)(metadataApi, 12, metadataRequest({ topics: null }));
     assert.equal(topics[0]!.partitions[0]!.leaderId, 3);
+  }),
+);
+
+test(
+  'a stalled broker limits its memory, and its only replica of one topic holds no producer of another',
+  story(async (cluster) => {
+    const { world } = cluster;
+    const { device, clock } = cluster.machines[1]!;
+    await cluster.create('orders', [2, 3, 1]);
+    await cluster.create('lone', [2]);
+    const produce = async (topic: string, bytes: number): Promise<number> => {
+      const batch = batchOf([record('x'.repeat(bytes), { timestamp: clock.wall() })]);
+      const { responses } = await askerOf(cluster, 2)(produceApi, 12, produceOf(topic, batch, { acks: 1 }));
+      return responses[0]!.partitionResponses[0]!.errorCode;
+    };
+    assert.equal(await produce('lone', 1), errorCode.NONE);
+    device.stall();
+    const first = produce('lone', 1);
+    await world.sleep(100);
+    const flood = Array.from({ length: 36 }, () => produce('lone', 1_000_000));
+    await world.sleep(4_000);
+    const answer = await Promise.race([produce('orders', 1), world.sleep(500)]);
+    assert.equal(answer, errorCode.NOT_LEADER_OR_FOLLOWER);
+    assert.ok(cluster.broker(2).replicas.pendingBytes < storageLimits.walPendingBytesMax + (1 << 20));
+    device.cure();
+    const codes = await Promise.all([first, ...flood]);
+    assert.deepEqual(new Set(codes), new Set([errorCode.NONE, errorCode.KAFKA_STORAGE_ERROR]));
+    assert.equal(await produce('lone', 1), errorCode.NONE);
+  }),
+);
+
+test(
+  'if all disks stall, a controller with a waiting command resigns after 5 s, and the quorum returns',
+  story(async (cluster) => {
+    const { world, machines } = cluster;
+    for (const { device } of machines) device.stall();
+    const creating = createAt(cluster, 1, 'first');
+    await world.sleep(4_500);
+    assert.equal(cluster.broker(1).quorum!.hasJustResigned, false);
+    await world.sleep(1_000);
+    assert.equal(controllerOf(cluster), undefined);
+    for (const { device } of machines) device.cure();
+    await creating;
+    await cluster.create('second', 1);
+  }),
+);
+
+test(
+  'a stall that no controller judges counts as a failed disk after 30 s',
+  story(async (cluster) => {
+    const { world } = cluster;
+    await cluster.create('orders', [2, 3, 1]);
+    const health = cluster.broker(2).health!;
+    const disk = health.disk!;
+    // Like a controller of release 0.3.0, this one reads no measurements.
+    health.disk = undefined;
+    await world.sleep(1_000);
+    cluster.machines[1]!.device.stall();
+    disk.probe();
+    await world.sleep(29_000);
+    assert.equal(cluster.partition('orders').leader, 2);
+    await world.sleep(3_000);
+    assert.equal(cluster.partition('orders').leader, 3);
+    cluster.machines[1]!.device.cure();
+    await cluster.until(() => cluster.isInSync('orders'));
   }),
 );

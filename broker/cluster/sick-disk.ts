@@ -9,6 +9,7 @@ import { diskTickMs, DiskWatch } from '../host/disk-watch/disk-watch.ts';
 import { WatchedDisk } from '../host/disk-watch/watched-disk.ts';
 import type { NodeHealth } from '../host/node-health.ts';
 import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
+import { storageLimits } from '../limits.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { NewerLeaders, type NewerLeadersOptions } from './newer-leaders.ts';
 
@@ -30,6 +31,7 @@ export class SickDisk {
   readonly watch: DiskWatch;
   readonly #lag = new LeaderLag();
   #broker: SickDiskBroker | undefined;
+  #leaders: NewerLeaders | undefined;
 
   constructor({ clock, disk }: Pick<BrokerPorts, 'clock' | 'disk'>, tasks: Tasks) {
     this.watch = new DiskWatch(clock, tasks.child('disk watch'));
@@ -48,10 +50,13 @@ export class SickDisk {
     );
   }
 
-  /** True if a stalled broker leads nothing. Back-pressure would then only keep producers from their refusal. */
+  /**
+   * True if a stalled broker has no memory for more records, and knows of newer leaders. Back-pressure would
+   * keep their producers here. So requests go on, and the partitions that it still leads refuse them.
+   */
   get refusesAllWrites(): boolean {
-    if (this.#broker === undefined || !this.watch.isStalled) return false;
-    return this.#broker.replicas.visibleReplicas().every(({ leader }) => leader === undefined);
+    if (this.#leaders?.hasFoundAny !== true || !this.watch.isStalled) return false;
+    return this.#broker!.replicas.pendingBytes >= storageLimits.walPendingBytesMax;
   }
 
   /** Call it when the logs are open. */
@@ -61,6 +66,7 @@ export class SickDisk {
     const probe = new DiskProbe(this.disk, watch, broker.directory);
     const leaders = new NewerLeaders(broker);
     this.#broker = broker;
+    this.#leaders = leaders;
     health.disk = { report: () => watch.report(), probe: () => tasks.run(() => probe.run()) };
     quorum.node.raft.health = () => {
       if (watch.isStalled) return 'stalled';

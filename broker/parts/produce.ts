@@ -44,7 +44,13 @@ export function producePath(context: BrokerContext, { replicas, membership }: Pa
   const { clock, crc32c, compression, timers } = context.ports;
   const openBatchesMax = limits.producedBatchesOpenMax;
   const validator = new RecordValidator({ compression, timers, clock, openBatchesMax });
-  const appendPath = new AppendPath({ replicas, validator, crc32c, batchBytesMax });
+  const appendPath = new AppendPath({
+    replicas,
+    validator,
+    crc32c,
+    batchBytesMax,
+    sickDisk: context.node?.sickDisk,
+  });
   const recompression = new Recompression({
     compression,
     crc32c,

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import type { Broker } from '../../../broker/broker.ts';
 import { electOther, withShortReplica } from '../readers/cut-log.ts';
+import { listed, loseTail, oneInSync, withoutWait } from '../remote/kept-fixture.ts';
+import { takePoint } from '../remote/restore-fixture.ts';
 import { scenario as tieredScenario, type TieredFixture } from '../remote/tiered-fixture.ts';
 import { scenario, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
@@ -132,3 +134,27 @@ withFrequentChecks('retention by size goes on while two clocks disagree', async 
   }
   await cluster.until(() => cluster.log(2).logStartOffset > 0);
 });
+
+tieredScenario(
+  'kept objects outlast a wrong clock of the controller and of their leader, until all clocks jump',
+  async (fixture) => {
+    const { cluster } = fixture;
+    await cluster.create(orders, [2, 3], { ...oneInSync, 'retention.ms': '-1' });
+    await fixture.write(1);
+    await loseTail(fixture, [2], () => fixture.write(1));
+    const afterJumpOf = async (ids: readonly number[]): Promise<void> => {
+      for (const id of ids) cluster.machine(id).clock.skewMs = monthMs;
+      await fixture.sleep(3_000);
+      for (let count = 0; count < 4; count++) await takePoint(fixture);
+    };
+    for (const id of new Set([cluster.controller!, 3])) {
+      await afterJumpOf([id]);
+      await listed(fixture, 'broker 2', 'bucket');
+      cluster.machine(id).clock.skewMs = 0;
+      await fixture.sleep(3_000);
+    }
+    await afterJumpOf([1, 2, 3]);
+    await listed(fixture);
+  },
+  withoutWait,
+);

@@ -71,6 +71,8 @@ export interface AppendPathOptions {
   readonly crc32c: Crc32c;
   /** Largest batch that fits into the write-ahead log. */
   readonly batchBytesMax: number;
+  /** Undefined if this broker is a cluster of its own. */
+  readonly sickDisk: { readonly refusesAllWrites: boolean } | undefined;
 }
 
 export const isRefusal = (result: Appended | AppendRefusal): result is AppendRefusal => 'fault' in result;
@@ -116,6 +118,8 @@ export class AppendPath {
     const refusal = this.check(request);
     if (refusal !== undefined) return refusal;
     if (!partition.isWritable) return { fault: 'storage', message: 'the disk of this partition is offline' };
+    if (this.#options.sickDisk?.refusesAllWrites === true)
+      return { fault: 'storage', message: 'the disk of this partition stalls' };
     // A gate has answered most such batches. But the topic may have changed since, and a redirected batch passes no gate.
     const writeRefusal = partition.rules.writeRefusal(partition);
     if (writeRefusal !== undefined) return { fault: 'reserved', message: writeRefusal };

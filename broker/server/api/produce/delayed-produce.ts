@@ -180,7 +180,10 @@ export class DelayedProduce implements AckWaiter, Waiter {
   onDeadline(): void {
     if (this.#waiting === 0) return;
     const now = this.#clock.monotonic();
-    const { mayBeReplaced } = this.#membership;
+    // No broker can replace the only replica. A retry would come back, and might be stored twice.
+    const mayBeReplaced =
+      this.#membership.mayBeReplaced &&
+      this.#slots.some((answer, slot) => isWaiting(answer) && this.#partitions[slot]!.hasFollowers);
     if (now < this.#deadline && !mayBeReplaced) return this.#wait(now, nextCheckMs);
     // After REQUEST_TIMED_OUT, some clients would write to this broker again and again, and never look for the new leader.
     const code = mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : errorCode.REQUEST_TIMED_OUT;

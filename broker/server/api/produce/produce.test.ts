@@ -47,6 +47,8 @@ async function timedOut(timeoutMs: number, mayBeReplaced: boolean): Promise<Outc
   const clock = new SimClock(timers);
   const replica = new Replica(new StoredPartition(new LogFixture().log, true));
   const partition = lead(replica, 0);
+  // Only a leader with followers can be replaced.
+  Object.defineProperty(partition, 'hasFollowers', { value: mayBeReplaced });
   const topic = {
     name: 't',
     image: {},
