@@ -1,4 +1,4 @@
-/** A steady, idempotent producer of librdkafka with default settings. It notes when each record was acknowledged. */
+/** A steady, idempotent producer of librdkafka with default timeouts. It notes when each record was acknowledged. */
 import { join } from 'node:path';
 import { JsonLines } from '../json-lines.ts';
 import { patienceMs } from '../patience.ts';

@@ -13,7 +13,8 @@ from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, KafkaExcepti
 
 bootstrap, topic = sys.argv[1:3]
 partitions, rate, record_bytes = map(int, sys.argv[3:])
-producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True})
+# Lingering would add to each latency, and costs librdkafka much CPU time.
+producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True, "linger.ms": 0})
 records = []
 errors = []
 ending = threading.Event()
