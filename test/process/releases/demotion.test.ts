@@ -1,4 +1,5 @@
 /** A controller of 0.3.0 knows no demotion. It must take back a broker that today's controller has demoted. */
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeBrokerProblems } from '../../../client/admin/cluster-description.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
@@ -47,6 +48,7 @@ test("a controller of 0.3.0 ends a demotion, and today's begins it again", { ski
   await replaceController(old.program);
   await untilProblems('');
   await cluster.untilReplicated();
+  assert.equal((await client.retry(() => describeQuorum(client)))?.leaderId, leaderId);
 
   await replaceController(today.program);
   await untilProblems('manual true');
