@@ -9,7 +9,7 @@ const fileLimits = [1024, 65_536];
 
 /** The contents of each budget, and the effect when it is short. */
 const meanings: Readonly<Record<Exclude<BudgetKind, 'descriptors'>, readonly [string, string]>> = {
-  connections: ['Open connections', 'Its idle connections are closed, or else its new ones'],
+  connections: ['Open connections', 'The largest client loses idle connections, or else its new ones'],
   requests: ['Unfinished requests', 'Requests wait'],
   responses: ['Unsent responses', 'Fetches return less. Readers that have stopped are closed'],
   fetchSessions: ['Fetch sessions', 'Consumers fetch without a session'],

@@ -1,6 +1,6 @@
 /** The feature `tiny budgets`: a client leaks until it is refused, while all other clients and checks must go on. */
 import { ampleLimits, type BudgetTable, budgetTable } from '../../../broker/budget/budget-table.ts';
-import { budgetKinds, clientBudgetKinds } from '../../../broker/budget/budgets.ts';
+import { budgetKinds } from '../../../broker/budget/budgets.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { atCoordinator, atTransactionCoordinator } from '../../../client/groups/coordinator.ts';
 import { Prng } from '../../../common/base/prng.ts';
@@ -52,6 +52,9 @@ const leaks: readonly ((cluster: Cluster, name: string) => Promise<number>)[] = 
     }),
 ];
 
+const hasRefused = ({ brokers }: Fixture): boolean =>
+  brokers.some(({ budgets }) => budgets.groups.measures.refused + budgets.transactions.measures.refused > 0);
+
 /** Leaks groups and transactional ids beside the faults. */
 export async function leak(fixture: Fixture): Promise<void> {
   const cluster = fixture.newClient();
@@ -61,14 +64,12 @@ export async function leak(fixture: Fixture): Promise<void> {
       for (let count = 0; count < leaksMax && refusals < refusalsMax && !fixture.isSettling; count++) {
         const code = await attempted(leakOne(cluster, `leak-${count}-`.padEnd(nameLength, 'x')));
         refusals = code === 0 ? 0 : refusals + 1;
+        if (code !== 0 && hasRefused(fixture)) fixture.count('refusal by a budget');
         await fixture.world.sleep(code === 0 ? 20 : 1_000);
       }
     }),
   );
   cluster.close();
-  for (const { budgets } of fixture.brokers)
-    for (const kind of clientBudgetKinds)
-      if (budgets[kind].measures.refused > 0) fixture.count(`refusal by the budget ${kind}`);
 }
 
 /** It sends no request, so it does not change the course of a run. */

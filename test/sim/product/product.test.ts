@@ -16,6 +16,7 @@ import {
   runWithRegistry,
   runWithRepairs,
   runWithSickness,
+  runWithTinyBudgets,
   runWithTopicChanges,
   runWrittenOnce,
 } from './run.ts';
@@ -64,6 +65,7 @@ const requiredCases = [
   'second cluster',
   'survived loss',
   'cured broker',
+  'refusal by a budget',
   'bucket that is given back',
   'automatic election with a choice',
   'record that is only kept',
@@ -103,6 +105,7 @@ test(`no record is lost, replaced or skipped unless a command has said so (${see
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRacks, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRepairs, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithSickness, all.slice(0, 1))),
+      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithTinyBudgets, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWrittenOnce, all.slice(0, 1))),
     );
   const totals = new Map<string, number>();
