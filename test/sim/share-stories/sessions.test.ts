@@ -8,6 +8,7 @@ import { createTopics } from '../../../client/admin/admin.ts';
 import { alterQuotas } from '../../../client/admin/quotas.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { rule } from '../../support/access-rules.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
 import { play, untilRules } from '../access/secured-cluster.ts';
 import { SimShareSession, verdicts } from '../world/sim-share-session.ts';
 import { groupId, offsetsOf, queueSettings, QueueFixture, span, topic } from './queue-fixture.ts';
@@ -36,6 +37,20 @@ test('a wrong epoch, id or mode gets its error and changes nothing, and the sess
     assert.deepEqual((await ada.fetch()).records, [], 'a new session of the member keeps its locks');
     assert.equal(await ada.close(accepted.slice(0, 1)), 'NONE');
     assert.deepEqual((await bob.fetch()).records, records.slice(1));
+  }));
+
+test('a fetch acquires nothing while responses have no memory, and gets the records afterwards', () =>
+  QueueFixture.play({}, async (fixture) => {
+    await fixture.append(batchOf([record('v'.repeat(100_000), { timestamp: -1 })]));
+    const { responses } = fixture.leader.budgets;
+    const { limit } = responses;
+    const ada = await fixture.member('ada');
+    responses.charge(limit);
+    assert.deepEqual(offsetsOf(await ada.fetch()), []);
+    assert.equal(responses.measures.slowed, 1);
+    responses.release(limit);
+    assert.deepEqual(offsetsOf(await ada.fetch()), [0]);
+    assert.equal(responses.used, 0);
   }));
 
 test('a closed connection ends its session and releases its records, also those of a partition that it has left', () =>

@@ -121,7 +121,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
       // `fill` locks ready records into `fetched`. It returns a promise while it waits for the disk, and is then called again.
       const fetched = new FetchedRecords(terms, budget);
       for (let read = driver.fill(fetched); read !== undefined; read = driver.fill(fetched)) {
-        room?.hold(grantedBytes);
+        room?.hold(grantedBytes - Math.max(0, budget.bytes - driver.readyBytes));
         await read;
       }
       if (fetched.claim.size === 0 && !fetched.hasFailed) continue;
