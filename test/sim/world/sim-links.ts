@@ -12,8 +12,7 @@ export interface SimRoute {
 export type LinkFault = {
   readonly from: string;
   readonly to: string;
-} & /** No byte passes, although `heal` was called. */
-(
+} /** No byte passes, although `heal` was called. */ & (
   | { readonly kind: 'cut' }
   /** As by a firewall: the connections that `from` opens or has opened carry nothing. Those that `to` opens work. */
   | { readonly kind: 'blocked'; readonly port?: number }
@@ -32,12 +31,12 @@ const retransmitMsMax = 6_400;
 export class SimLinks {
   readonly #time: SimTime;
   readonly #prng: Prng;
-  readonly #onCure: () => void;
+  readonly #onCure: (faults: readonly LinkFault[]) => void;
   #faults: readonly LinkFault[] = [];
   /** For a narrow link, the time at which it has sent all its bytes. */
   readonly #freeAtMs = new WeakMap<LinkFault, number>();
 
-  constructor(time: SimTime, prng: Prng, onCure: () => void) {
+  constructor(time: SimTime, prng: Prng, onCure: (faults: readonly LinkFault[]) => void) {
     this.#time = time;
     this.#prng = prng;
     this.#onCure = onCure;
@@ -48,7 +47,7 @@ export class SimLinks {
     this.#faults = [...this.#faults, ...faults];
     return () => {
       this.#faults = this.#faults.filter((fault) => !faults.includes(fault));
-      this.#onCure();
+      this.#onCure(faults);
     };
   }
 

@@ -20,7 +20,7 @@ import {
   type StreamHandler,
 } from '../../../common/port/network.ts';
 import type { Timers } from '../../../common/port/timers.ts';
-import { SimLinks } from './sim-links.ts';
+import { type LinkFault, SimLinks } from './sim-links.ts';
 import { type SimHost, SimStream, type SimWire } from './sim-stream.ts';
 import type { SimTimers } from './sim-timers.ts';
 
@@ -68,7 +68,7 @@ export class SimNetwork {
   constructor(options: SimNetworkOptions) {
     const { timers, prng, delayMsMin = 0.05, delayMsMax = 2 } = options;
     const readBytesMax = options.readBytesMax ?? 65_536;
-    this.links = new SimLinks(timers, prng, () => this.#sendAgain());
+    this.links = new SimLinks(timers, prng, (faults) => this.#onCure(faults));
     this.#wire = {
       links: this.links,
       timers,
@@ -219,6 +219,13 @@ export class SimNetwork {
     const streams = [...this.#streams].filter(([, host]) => host.timers === timers).map(([stream]) => stream);
     for (const stream of streams) this.#streams.delete(stream);
     return streams;
+  }
+
+  #onCure(faults: readonly LinkFault[]): void {
+    for (const { from, to } of faults.filter(({ kind }) => kind === 'narrow'))
+      for (const [stream, { address }] of this.#streams)
+        if (address === from && stream.remoteAddress === to) stream.deliverBacklog();
+    this.#sendAgain();
   }
 
   #sendAgain(): void {

@@ -49,7 +49,7 @@ interface QueuedWrite {
 }
 
 interface Packet {
-  readonly atMs: number;
+  atMs: number;
   readonly arrive: () => void;
 }
 
@@ -123,6 +123,13 @@ export class SimStream implements Stream {
   sendAgain(): void {
     if (this.#isBlocked) this.#deliverNext();
     this.#acknowledge(0);
+  }
+
+  /** Called when a narrow link is wide again. */
+  deliverBacklog(): void {
+    this.#lastArrivalMs = this.#wire.timers.nowMs;
+    for (const packet of this.#inTransit) packet.atMs = this.#lastArrivalMs;
+    this.#deliverNext();
   }
 
   write(buffers: readonly Uint8Array[], done: () => void): void {
