@@ -44,9 +44,9 @@ export const connectionBudgetLimits: Readonly<
   Record<'plainBytes' | 'tlsBytes' | 'namedIdleMs' | 'unnamedIdleMs', number>
 > = {
   /** The memory that a connection without TLS counts for. */
-  plainBytes: 12 * kib,
+  plainBytes: 8 * kib,
   /** The memory that a connection with TLS counts for. */
-  tlsBytes: 56 * kib,
+  tlsBytes: 60 * kib,
   /** While the budget is full, the largest client loses connections that were idle for this time. */
   namedIdleMs: 10_000,
   /** The same for connections that have sent no request after their login. */

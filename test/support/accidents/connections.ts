@@ -1,4 +1,5 @@
 /** An application that leaks connections, and a fleet that logs in at once. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Connection } from '../../../client/connection.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { processInParallel } from '../../../common/flow/parallel-work.ts';
@@ -11,6 +12,8 @@ import { patienceMs } from '../patience.ts';
 import { passwordLogin } from '../sasl.ts';
 import { type Accident, type LimitedCluster, scramUser } from './accident.ts';
 
+/** A login costs this process more than the broker. With all in one turn, it would miss the timeouts itself. */
+const connectsPerTurn = 15;
 const protocols = { plain: 'PLAINTEXT', tls: 'SSL', login: 'SASL_SSL' } as const;
 type ListenerKind = keyof typeof protocols;
 
@@ -38,7 +41,10 @@ const connecting =
     const ports = await portsOf(cluster, kind);
     const open: Connection[] = [];
     let served = 0;
+    let turn = Promise.resolve();
     const connect = async (index: number): Promise<void> => {
+      if (index % connectsPerTurn === 0) turn = turn.then(() => nextTurn());
+      await turn;
       const port = cluster.brokers[index % cluster.brokers.length]!.ports[kind];
       const options = {
         clientId: `producer-${index}`,
