@@ -20,7 +20,7 @@ const slow: HealthFinding = {
 const sentences: Readonly<Record<string, Partial<HealthFinding>>> = {
   'has a slow disk, and is demoted. A sync takes 300 ms, and 3 ms on the other brokers.': {},
   'had a slow disk. It stays demoted until it has been healthy for some time.': { outcome: 'recovering' },
-  'has a stalled disk. It is not demoted, because partitions need its replicas. A write has waited for 15 s.':
+  'has a stalled disk. It is not demoted, because partitions need its replicas. Other partitions may keep it out of sync. A write has waited for 15 s.':
     { cause: 'stalled-disk', outcome: 'needed', measuredMs: 15_000 },
   'has no working connections from brokers 1, 3, and is demoted. An answer is overdue by 5 minutes.': {
     cause: 'unreachable',

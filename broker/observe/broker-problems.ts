@@ -7,6 +7,7 @@ import {
   type HealthFinding,
   isCauseGone,
   isDemotion,
+  isPartialDemotion,
 } from '../core/health/health-verdict.ts';
 import { brokerStateOf } from '../core/metadata/brokers.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
@@ -72,12 +73,13 @@ export function brokerProblemOf(finding: HealthFinding): BrokerProblem {
   const { broker, cause, outcome, forMs } = finding;
   const [problem, detail] = wordsOf(finding);
   const isOver = isCauseGone(finding);
+  const leaving = isPartialDemotion(finding) && !isOver ? ' Other partitions may keep it out of sync.' : '';
   return {
     broker,
     cause,
     isDemoted: isDemotion(finding),
     forMs: Math.round(forMs),
-    message: `Broker ${broker} ${isOver ? 'had' : 'has'} ${problem}${endings[outcome]}`,
+    message: `Broker ${broker} ${isOver ? 'had' : 'has'} ${problem}${endings[outcome]}${leaving}`,
     detail: isOver ? '' : detail,
   };
 }

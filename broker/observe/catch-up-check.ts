@@ -2,9 +2,21 @@
 // before that, even if no operator runs. Once ready, the broker stays ready: slow replicas must not take it away from its clients.
 
 import type { BrokerId } from '../../common/base/brand.ts';
-import { noLeader, originalReplicas, type PartitionImage } from '../core/metadata/partition-image.ts';
-import type { MetadataView } from '../host/metadata/metadata-view.ts';
+import {
+  minIsrOf,
+  noLeader,
+  originalReplicas,
+  type PartitionImage,
+} from '../core/metadata/partition-image.ts';
+import type { ConfigCache } from '../core/config/config-cache.ts';
+import type { NodeHealth } from '../host/node-health.ts';
 import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
+import { ownSickness, type ProblemSources } from './broker-problems.ts';
+
+export interface CatchUpSources extends ProblemSources {
+  readonly configs: Pick<ConfigCache, 'topicConfig'>;
+  readonly health: NodeHealth | undefined;
+}
 
 const name = 'replicas';
 
@@ -14,19 +26,30 @@ const isBehind = (partition: PartitionImage, here: BrokerId): boolean =>
   !partition.isr.includes(here) &&
   originalReplicas(partition).includes(here);
 
-/** The replicas of a demoted broker cannot join an ISR, so its start does not wait for them. */
-export function catchUpCheck(
-  metadata: MetadataView,
-  here: BrokerId,
-  isDemoted: () => boolean,
-): () => HealthCheck {
+/** Leaders keep a partly demoted broker out of an ISR that is large enough. */
+const isLargeEnough = (partition: PartitionImage, minInsyncReplicas: number): boolean =>
+  partition.isr.length >= Math.max(2, minIsrOf(partition, minInsyncReplicas));
+
+/** Counts only the replicas that may join their ISR. */
+function countBehind(sources: CatchUpSources, here: BrokerId): number {
+  if (ownSickness(sources, here).some(({ isDemoted }) => isDemoted)) return 0;
+  const { metadata, configs, health } = sources;
+  const image = metadata.image();
+  const isPartlyDemoted = health?.isPartlyDemoted(here) === true;
+  const isKeptOut = (topic: string, partition: PartitionImage): boolean =>
+    isPartlyDemoted && isLargeEnough(partition, configs.topicConfig(image, topic).minInsyncReplicas);
+  let behind = 0;
+  for (const topic of image.topics.visibleByName.values())
+    for (const partition of topic.partitions)
+      if (isBehind(partition, here) && !isKeptOut(topic.name, partition)) behind++;
+  return behind;
+}
+
+export function catchUpCheck(sources: CatchUpSources, here: BrokerId): () => HealthCheck {
   let hasCaughtUp = false;
   return () => {
-    let behind = 0;
-    if (!hasCaughtUp)
-      for (const { partitions } of metadata.image().topics.visibleByName.values())
-        for (const partition of partitions) if (isBehind(partition, here)) behind++;
-    hasCaughtUp ||= behind === 0 || isDemoted();
+    const behind = hasCaughtUp ? 0 : countBehind(sources, here);
+    hasCaughtUp = behind === 0;
     if (hasCaughtUp) return { name, state: 'ok', reason: '' };
     return { name, state: 'failed', reason: `${behind} replicas are not in sync yet` };
   };

@@ -139,13 +139,7 @@ export class BrokerProcess {
     const here = brokerId(broker.storage.identity.nodeId);
     return [
       () => quorumCheck(quorum.node),
-      catchUpCheck(
-        broker.metadata,
-        here,
-        () =>
-          ownSickness(broker, here).some((one) => one.isDemoted) ||
-          broker.health?.isPartlyDemoted(here) === true,
-      ),
+      catchUpCheck(broker, here),
       () => sicknessCheck(ownSickness(broker, here)),
     ];
   }
