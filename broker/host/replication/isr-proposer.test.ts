@@ -34,7 +34,8 @@ class Fixture {
   readonly timers = new SimTimers();
   readonly fixture = new LogFixture({ flushMode: 'replicated' });
   readonly replica = new Replica(new StoredPartition(this.fixture.log, false));
-  readonly leader: PartitionLeader;
+  leader: PartitionLeader;
+  readonly leadAgain: () => void;
   readonly proposed: number[][] = [];
   lagMaxMs = 1_000;
   readonly #answers: Answer[];
@@ -71,6 +72,9 @@ class Fixture {
     const context = { ...leaderOne, clock, brokers: () => brokers, proposals, lateFollowers };
     const topic = { config: { minInsyncReplicas }, image: {} as never };
     this.leader = this.replica.lead(ledByOne(5, [1, 2, 3], isr), topic, context);
+    this.leadAgain = () => {
+      this.leader = this.replica.lead(ledByOne(7, [1, 2, 3]), topic, context);
+    };
   }
 
   append(): void {
@@ -79,7 +83,8 @@ class Fixture {
   }
 
   fetch(follower: number, fetchOffset: number): void {
-    const position = { logStartOffset: 0, fetchOffset, currentLeaderEpoch: 5, lastFetchedEpoch: -1 };
+    const currentLeaderEpoch = this.leader.leaderEpoch;
+    const position = { logStartOffset: 0, fetchOffset, currentLeaderEpoch, lastFetchedEpoch: -1 };
     this.leader.onFollowerFetch(follower, follower * 10, position);
   }
 
@@ -220,5 +225,16 @@ test('a dropped follower returns early if the other one holds up writes too, and
   await fixture.writeFor(4_000, { 2: 0 });
   assert.equal(fixture.leader.isr.proposed, undefined);
   await fixture.writeFor(3_000, { 2: 0 });
+  assert.deepEqual(fixture.leader.isr.proposed, [1, 2]);
+});
+
+test('a dropped follower that has returned under another leader gets the whole time again', async () => {
+  const fixture = new Fixture([1, 2, 3], [answerOf({ isr: [1, 2] })], 2);
+  await fixture.writeFor(3_000, { 2: 0 });
+  fixture.leadAgain();
+  await fixture.writeFor(500, { 2: 0, 3: 0 });
+  await fixture.writeFor(1_500, { 2: 0 });
+  assert.equal(fixture.leader.isr.proposed, undefined);
+  await fixture.writeFor(1_500, { 2: 0 });
   assert.deepEqual(fixture.leader.isr.proposed, [1, 2]);
 });

@@ -3,7 +3,7 @@
 //
 // A drop is an ordinary proposal: the high watermark waits for the follower until the controller has committed it.
 
-import type { BrokerId } from '../../../common/base/brand.ts';
+import type { BrokerId, MonotonicMs } from '../../../common/base/brand.ts';
 import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Logger } from '../../../common/port/logger.ts';
@@ -34,6 +34,8 @@ export class LateFollowers implements FollowerWatch {
   readonly #options: LateFollowersOptions;
   readonly #watched = new Map<PartitionLeader, HeldWrites>();
   readonly #dropped = new DroppedFollowers();
+  /** The leadership that has dropped each follower last. Once it has ended, no `admit` tells of the return. */
+  readonly #droppedBy = new Map<BrokerId, PartitionLeader>();
   readonly #loop: Loop;
   #warnedAt = -Infinity;
 
@@ -80,10 +82,19 @@ export class LateFollowers implements FollowerWatch {
     // The stall may be shared, and a follower has only met it first. So this time does not count.
     if (this.#options.diskPendingMs() >= lateDiskMs) return heldCheckMs;
     const now = ports.clock.monotonic();
+    this.#endOldDrops(now);
     const limits = { now, heldMsMax: this.#heldMsMax, dropped: this.#dropped };
     for (const [leader, held] of this.#watched)
       if (leader.hasEnded || !this.#check(leader, held, limits)) this.#watched.delete(leader);
     return this.#watched.size === 0 ? Infinity : heldCheckMs;
+  }
+
+  #endOldDrops(now: MonotonicMs): void {
+    for (const [id, leader] of this.#droppedBy) {
+      if (!leader.hasEnded) continue;
+      this.#droppedBy.delete(id);
+      this.#dropped.onReturned(id, now);
+    }
   }
 
   /** Returns true if the partition needs another check. */
@@ -113,6 +124,7 @@ export class LateFollowers implements FollowerWatch {
     leader.removeFollowers((one) => late.includes(one));
     for (const follower of late) {
       const { id } = follower;
+      this.#droppedBy.set(id, leader);
       if (!this.#dropped.onDropped(id, brokers().get(id)?.epoch, limits.now)) continue;
       ports.logger.warn('a follower holds up writes, and leaves the in-sync replicas', {
         follower: id,

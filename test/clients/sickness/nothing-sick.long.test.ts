@@ -4,9 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { CaudalPeer } from '../../support/caudal.ts';
 import { adopt } from '../../support/process.ts';
 import { brokerIds, SickCluster, skipWithoutSickMachines } from '../../support/sickness/sick-cluster.ts';
 import { TimedWriter } from '../../support/sickness/timed-writer.ts';
@@ -67,6 +69,14 @@ async function round(cluster: SickCluster, watch: Watch, restartedId: number): P
   await watch.during('all is quiet', phaseMs);
 }
 
+/** The logs are removed with the cluster, and only they tell the cause of an alarm. */
+async function printCauses(cluster: SickCluster): Promise<void> {
+  for (const [id, broker] of cluster.brokers)
+    for (const line of (await readFile((broker as CaudalPeer).logFile, 'utf8')).split('\n'))
+      if (/leaves the in-sync|are fenced|has a problem|does not answer|event loop/.test(line))
+        console.log(`broker ${id}: ${line}`);
+}
+
 test('no broker is demoted, and nothing flaps', {
   skip: await skipWithoutSickMachines(),
   timeout: lengthMs + 1_800_000,
@@ -77,8 +87,10 @@ test('no broker is demoted, and nothing flaps', {
   const watch = new Watch(cluster);
   const end = performance.now() + lengthMs;
   for (let count = 0; performance.now() < end; count++) {
+    const alarmsBefore = watch.alarms.size;
     await round(cluster, watch, brokerIds[count % brokerIds.length]!);
     console.log(`round ${count + 1}: ${[...watch.alarms].join('\n') || 'no alarm'}`);
+    if (watch.alarms.size > alarmsBefore) await printCauses(cluster);
   }
   const { acknowledged, ...faults } = await cluster.writer.audit();
   t.diagnostic(`${acknowledged} records`);
