@@ -4,7 +4,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { accountsMax, Budget } from './budget.ts';
 import { BudgetQueue } from './budget-queue.ts';
-import { type BudgetTable, budgetTable, bufferKinds, stateKinds, sumOf, workKinds } from './budget-table.ts';
+import {
+  type BudgetKind,
+  type BudgetTable,
+  budgetTable,
+  stateKinds,
+  sumOf,
+  workKinds,
+} from './budget-table.ts';
 import { createBudgets } from './budgets.ts';
 import { type ClientKey, clientKey, nameOfClient } from './client-key.ts';
 
@@ -25,7 +32,8 @@ test('all budgets together stay below the limits of memory and heap, from 256 Mi
       for (const isReversed of [false, true]) {
         const table = tableOf(memoryMiB, heapShare);
         const budgets = createBudgets(table);
-        const [state, buffers, work] = [stateKinds, bufferKinds, workKinds].map((kinds) => {
+        const ranks = [stateKinds, ['connections'], ['requests', 'responses'], workKinds] as const;
+        const [state, connections, buffers, work] = ranks.map((kinds: readonly BudgetKind[]) => {
           for (const kind of isReversed ? kinds.toReversed() : kinds) {
             assert.ok(budgets[kind].room > 0, kind);
             budgets[kind].charge(budgets[kind].room);
@@ -33,7 +41,7 @@ test('all budgets together stay below the limits of memory and heap, from 256 Mi
           return kinds.reduce((sum, kind) => sum + budgets[kind].used, 0);
         });
         const { garbage, ...reserves } = table.reserves;
-        const total = state! + buffers! + work! + sumOf(reserves) + sumOf(table.caches);
+        const total = state! + connections! + buffers! + work! + sumOf(reserves) + sumOf(table.caches);
         assert.ok(garbage > 0 && total + garbage <= memoryMiB * mib, `${total} bytes at ${memoryMiB} MiB`);
         assert.ok(reserves.runtime >= 64 * mib);
         assert.ok(state! < 0.6 * table.limits.heapBytes);

@@ -43,7 +43,9 @@ export function createBudgets(table: BudgetTable = budgetTable()): Budgets {
     }
   };
   addRank(stateKinds, stateBytes);
-  addRank(bufferKinds, poolBytes - workFloors);
+  // A burst of requests can wait, so it must close no connection.
+  addRank(['connections'], poolBytes - workFloors - shares.requests.floor - shares.responses.floor);
+  addRank(['requests', 'responses'], poolBytes - workFloors);
   addRank(workKinds, poolBytes);
   return { ...budgets, table };
 }

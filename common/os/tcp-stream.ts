@@ -127,7 +127,7 @@ export class TcpStream implements Stream {
         this.#rest.push(new Uint8Array(rest));
         return;
       }
-      const target = this.#handler.nextBuffer();
+      const target = this.#handler.nextBuffer(true);
       if (target === undefined) return this.#handler.onBytes(rest);
       const count = Math.min(target.length, rest.length);
       target.set(rest.subarray(0, count));

@@ -251,7 +251,8 @@ export class FrameAssembler implements BudgetHolder {
     const pending = this.pendingBytes;
     const wanted = Math.min(pending + missing, this.#options.limits.carryGrowth * pending);
     const size = this.#options.pool.sizeFor(wanted);
-    if (this.#options.budget.tryTake(this, size)) this.#replaceCarry(size);
+    const frame = carry.bytes.subarray(this.#start + lengthBytes, carry.used);
+    if (this.#options.budget.tryTake(this, size, frame)) this.#replaceCarry(size);
     else this.#starved = true;
   }
 

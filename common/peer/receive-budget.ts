@@ -5,6 +5,8 @@
 import { assert } from '../base/assert.ts';
 
 export interface BudgetHolder {
+  /** True if its first frame is complete, and waits for its turn. */
+  readonly isBlocked?: boolean;
   /** Memory was released: call `tryTake` again. */
   onRoom(): void;
 }
@@ -15,6 +17,8 @@ export interface OuterBudget {
   bytesMax(): number;
   onChange(addedBytes: number): void;
   onShortage(): void;
+  /** True if other requests wait for the frame that begins with these bytes. */
+  isUrgent(frame: Uint8Array): boolean;
 }
 
 export class ReceiveBudget {
@@ -47,8 +51,9 @@ export class ReceiveBudget {
   }
 
   /** Reserves memory for future bytes. False: the holder must wait until `onRoom` is called. */
-  tryTake(holder: BudgetHolder, bytes: number): boolean {
-    if (this.#usedBytes + bytes > this.#bytesMax && !this.#isOldest(holder)) {
+  tryTake(holder: BudgetHolder, bytes: number, frame: Uint8Array): boolean {
+    if (this.#usedBytes + bytes > this.#bytesMax && (this.#oldest() ?? holder) !== holder) {
+      if (this.#outer?.isUrgent(frame) === true && this.takeArrived(holder, bytes)) return true;
       this.#waiting.add(holder);
       this.#outer?.onShortage();
       return false;
@@ -67,16 +72,9 @@ export class ReceiveBudget {
   /** Reserves memory for bytes that have already arrived. False: even twice the budget is used up. */
   takeArrived(holder: BudgetHolder, bytes: number): boolean {
     this.#outer?.onShortage();
-    if (bytes > this.#grantedBytes && this.#usedBytes + bytes > this.#arrivedBytesMax(holder)) return false;
+    if (bytes > this.#grantedBytes && this.#usedBytes + bytes > 2 * this.#ownBytesMax) return false;
     this.#add(holder, bytes);
     return true;
-  }
-
-  /** The oldest frame may be larger than the outer budget. That must close no connection. */
-  #arrivedBytesMax(holder: BudgetHolder): number {
-    if (this.#outer === undefined || this.#isOldest(holder)) return 2 * this.#ownBytesMax;
-    const [oldestBytes = 0] = this.#holders.values();
-    return Math.min(2 * this.#ownBytesMax, this.#outer.bytesMax() + oldestBytes);
   }
 
   give(holder: BudgetHolder, bytes: number): void {
@@ -86,13 +84,13 @@ export class ReceiveBudget {
     else this.#holders.set(holder, left);
     this.#usedBytes -= bytes;
     this.#outer?.onChange(-bytes);
-    this.#wake();
+    this.wake();
   }
 
   /** Removes a holder that no longer waits for memory. */
   forget(holder: BudgetHolder): void {
     this.#waiting.delete(holder);
-    this.#wake();
+    this.wake();
   }
 
   #add(holder: BudgetHolder, bytes: number): void {
@@ -101,22 +99,22 @@ export class ReceiveBudget {
     this.#holders.set(holder, (this.#holders.get(holder) ?? 0) + bytes);
   }
 
-  #isOldest(holder: BudgetHolder): boolean {
-    for (const first of this.#holders.keys()) return first === holder;
-    return true;
+  /** It skips small queued requests. They may wait for minutes, and then release next to nothing. */
+  #oldest(): BudgetHolder | undefined {
+    for (const [holder, bytes] of this.#holders)
+      if (holder.isBlocked !== true || bytes > this.#grantedBytes) return holder;
+    return undefined;
   }
 
   /**
    * Wakes the oldest holder first, even without free memory. Then, while memory is free, the others in the order in which they
    * started to wait.
    */
-  #wake(): void {
+  wake(): void {
     if (this.#waking || this.#waiting.size === 0) return;
     this.#waking = true;
-    for (const oldest of this.#holders.keys()) {
-      if (this.#waiting.delete(oldest)) oldest.onRoom();
-      break;
-    }
+    const oldest = this.#oldest();
+    if (oldest !== undefined && this.#waiting.delete(oldest)) oldest.onRoom();
     while (this.#usedBytes < this.#bytesMax) {
       const [next] = this.#waiting;
       if (next === undefined) break;

@@ -15,9 +15,9 @@ export interface StreamHandler {
   onSecure?(user: string | undefined, alternativeNames?: string): void;
   /**
    * Returns the buffer for the next bytes. Undefined means the buffer that all idle streams share: its bytes are valid only during
-   * the `onBytes` call that delivers them.
+   * the `onBytes` call that delivers them. With `isCopy`, the stream has the bytes already, and would copy them.
    */
-  nextBuffer(): Uint8Array | undefined;
+  nextBuffer(isCopy?: boolean): Uint8Array | undefined;
   /** `bytes` starts at the first new byte. */
   onBytes(bytes: Uint8Array): void;
   /** The peer has closed its side, or the connection has failed. No more bytes follow. Called once. */

@@ -74,6 +74,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
   /** That of the latest request. */
   #clientId: string | null | undefined;
   #unsent: UnsentAccount | undefined;
+  #smallBuffer: Uint8Array | undefined;
   #clientSoftware = '';
   readonly #stream: Stream;
   readonly #services: ConnectionServices;
@@ -130,6 +131,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
         () => this.#proceed(),
         (ms) => this.#tracker?.onPaused(ms),
       );
+    this.#smallBuffer = services.requests?.readSizes.bufferFor(this, false);
     this.#pipeline = new RequestPipeline(services.limits);
     this.#sender = new ResponseSender({
       stream,
@@ -244,14 +246,18 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     if (user !== undefined) this.principal = userPrincipal(user);
   }
 
-  nextBuffer(): Uint8Array | undefined {
-    return this.#assembler.nextBuffer() ?? this.#services.requests?.smallBuffer;
+  nextBuffer(isCopy?: boolean): Uint8Array | undefined {
+    const own = this.#assembler.nextBuffer();
+    // A stream may copy when it is resumed, while another connection still has its bytes in the small buffer.
+    return isCopy === true ? own : (own ?? this.#smallBuffer ?? this.#services.requests?.smallBuffer);
   }
 
   onBytes(bytes: Uint8Array): void {
     if (this.#closed || this.#ending) return;
     const now = this.#services.clock.monotonic();
     this.#activeAt = now;
+    if (bytes.length === this.#smallBuffer?.length)
+      this.#smallBuffer = this.#services.requests?.readSizes.bufferFor(this, true);
     if (this.#assembler.pendingBytes === 0) this.#frameBeganAt = now;
     this.#receive(now, () => this.#assembler.receive(bytes));
   }
@@ -611,6 +617,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     this.throttle?.close();
     this.#tracker?.close();
     this.#assembler.close();
+    this.#services.requests?.readSizes.remove(this);
     this.#releaseLarge();
     this.sasl?.close();
     this.#pipeline.abandon();

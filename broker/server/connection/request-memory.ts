@@ -9,9 +9,9 @@ import { connectionLimits } from '../../../common/peer/limits.ts';
 import { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { apiKey } from '../../../common/protocol/api-keys.ts';
-import { Reader } from '../../../common/protocol/reader.ts';
 import type { Budget } from '../../budget/budget.ts';
 import { pressureCheckMs, pressureChecks } from './pressure-checks.ts';
+import { ReadSizes } from './read-sizes.ts';
 import type { ChargedConnection } from './unsent-account.ts';
 
 /** A connection gets so much without a wait. */
@@ -23,7 +23,7 @@ const fetchFactor = 20;
 /** Under pressure, a large fetch waits only this long for records. */
 const fetchWaitMs = 500;
 export const frozenSenderMs = 2_000;
-const clientIdPosition = 8;
+const clientIdPosition = 10;
 
 export interface RequestingConnection extends ChargedConnection {
   /** The memory of its requests that have started and have no response. Only `RequestMemory` changes it. */
@@ -43,14 +43,16 @@ export function waitingCost(key: number | undefined, frameBytes: number): number
 }
 
 /** The replica id is at the end of a request, and it is the decoding that takes the memory. */
-const isFromBroker = ({ bytes, start, end }: Frame): boolean =>
-  /^broker-\d+-/.test(new Reader(bytes, start + clientIdPosition, end).stringOrNull() ?? '');
+const isFollowerFetch = (frame: Uint8Array): boolean =>
+  frame[1] === apiKey.Fetch &&
+  /^broker-\d+-/.test(String.fromCharCode(...frame.subarray(clientIdPosition, clientIdPosition + 20)));
 
 export class RequestMemory {
   readonly frames: ReceiveBudget;
+  readonly readSizes: ReadSizes;
   /** While it is false, each request may start. */
   isTight = false;
-  /** While frames are short of memory, connections receive into it. So they wait, and are not closed for what has arrived. */
+  /** While frames are short of memory, all connections receive into it. */
   smallBuffer: Uint8Array | undefined;
   readonly #budget: Budget;
   readonly #connections: () => Iterable<RequestingConnection>;
@@ -60,17 +62,22 @@ export class RequestMemory {
   #produceBytes = 0;
   #fetchBytes = 0;
   #checkedAt = 0;
+  #isRetryDue = false;
+  /** Since the last retry. A retry visits all delayed connections, so not each small request causes one. */
+  #releasedBytes = 0;
 
   constructor(budget: Budget, connections: () => Iterable<RequestingConnection>, clock: Clock, tasks: Tasks) {
     this.#budget = budget;
     this.#connections = connections;
     this.#clock = clock;
     this.#checkSoon = pressureChecks(tasks, () => this.#check());
+    this.readSizes = new ReadSizes(budget);
     this.frames = new ReceiveBudget(connectionLimits.receiveBudgetBytes, smallRequestBytes, {
       bytesMax: () => Math.max(budget.limit / 4, budget.limit - this.#produceBytes - this.#fetchBytes),
       onChange: (bytes) => (bytes > 0 ? void budget.charge(bytes) : budget.release(-bytes)),
+      isUrgent: isFollowerFetch,
       onShortage: () => {
-        this.smallBuffer ??= new Uint8Array(smallRequestBytes / 2);
+        this.smallBuffer = this.readSizes.smallBuffer;
         this.#checkSoon();
       },
     });
@@ -90,6 +97,20 @@ export class RequestMemory {
     else this.#budget.release(-cost);
     const bytes = this.#produceBytes + this.#fetchBytes;
     this.isTight = bytes > 4 * smallRequestBytes && bytes >= this.#budget.limit / 4;
+    if (cost >= 0 || this.#delayed.size === 0 || this.#isRetryDue) return;
+    this.#releasedBytes -= cost;
+    if (this.#releasedBytes < smallRequestBytes) return;
+    // The delayed connections must come before the next request of this one.
+    this.#isRetryDue = true;
+    queueMicrotask(() => this.#retryDelayed());
+  }
+
+  #retryDelayed(): void {
+    this.#isRetryDue = false;
+    this.#releasedBytes = 0;
+    const delayed = [...this.#delayed];
+    this.#delayed.clear();
+    for (const connection of delayed) connection.retry();
   }
 
   /** After false, the connection gets `retry`. */
@@ -100,7 +121,7 @@ export class RequestMemory {
     const hasRoom =
       key === apiKey.Produce
         ? this.#produceBytes < limit / (connection.waitingBytes > 0 ? 4 : 2)
-        : this.#fetchBytes < limit / 4 || isFromBroker(frame);
+        : this.#fetchBytes < limit / 4 || isFollowerFetch(frame.bytes.subarray(frame.start, frame.end));
     if (hasRoom) return true;
     this.#delayed.add(connection);
     this.#checkSoon();
@@ -113,9 +134,8 @@ export class RequestMemory {
     const isOnTime = now - this.#checkedAt < 10 * pressureCheckMs;
     this.#checkedAt = now;
     if (isOnTime && this.frames.isShort) this.#closeFrozen(now);
-    const delayed = [...this.#delayed];
-    this.#delayed.clear();
-    for (const connection of delayed) connection.retry();
+    this.frames.wake();
+    this.#retryDelayed();
     const [longest] = this.#delayed;
     if (longest !== undefined) this.#budget.note('slowed', longest.clientKey);
     if (longest !== undefined && this.#fetchBytes >= this.#budget.limit / 4)

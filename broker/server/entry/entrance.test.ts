@@ -103,3 +103,14 @@ test('after a burst, a slice begins one login, or more after a long wait, and ad
   }
   assert.deepEqual([begun, all[8]!.isQueued, all[99]!.isQueued], [[9, 10, 14], true, false]);
 });
+
+test('a burst of requests and responses closes no connection, and refuses none', () => {
+  const budgets = createBudgets(budgetTable({ ...ampleLimits, memoryBytes: 512 << 20 }));
+  const budget = new ConnectionBudget(budgets);
+  const old = connect(budget, 1_000, 'app');
+  for (const one of [budgets.responses, budgets.requests]) one.charge(one.room + (1 << 20));
+  const added = connect(budget, 10, 'app');
+  for (const one of old) one.idleMs = limits.namedIdleMs;
+  budget.sweep();
+  assert.deepEqual([old, added].map(openCount), [1_000, 10]);
+});

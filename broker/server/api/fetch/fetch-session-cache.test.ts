@@ -221,3 +221,13 @@ test('a client that leaks sessions is refused before the budget is full, and ano
   while (id > 0) cache.drop(id--);
   assert.deepEqual([budget.used, budget.largest(1)], [0, []]);
 });
+
+test('the sessions of consumers that have ended do not fill the budget', () => {
+  const budget = new Budget(() => 100_000);
+  let id = 0;
+  const roomy = { ...limits, sessionsMax: 999, partitionsMax: 999 };
+  const cache = new FetchSessionCache(roomy, () => ++id, budget);
+  for (let day = 0; day < 100; day++)
+    cache.plan(ask({ epoch: 0, partitions: [0, 1] }), byName, monotonicMs(day * 86_400_000));
+  assert.ok(budget.used < budget.limit / 2, `${budget.used} bytes`);
+});

@@ -145,8 +145,9 @@ export class FetchSessionCache {
       this.#sessions.size < this.#limits.sessionsMax &&
       this.#partitions + partitions <= this.#limits.partitionsMax;
     for (const session of this.#sessions.values()) {
-      if (fits()) return true;
-      if (now - session.lastUsed < this.#limits.evictIdleMs) return false;
+      // Abandoned sessions must not keep the budget full, and its alert on.
+      if (this.#budget.used < this.#budget.limit / 4 && fits()) return true;
+      if (now - session.lastUsed < this.#limits.evictIdleMs) break;
       this.drop(session.id);
     }
     return fits();

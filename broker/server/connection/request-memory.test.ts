@@ -1,0 +1,102 @@
+// Connections whose frames are short of memory: they wait, take turns, and keep their bytes.
+
+import assert from 'node:assert/strict';
+import { Socket } from 'node:net';
+import { test } from 'node:test';
+import { Tasks } from '../../../common/flow/tasks.ts';
+import { TcpStream } from '../../../common/os/tcp-stream.ts';
+import { fetchApi, fetchResponse } from '../../../common/protocol/generated/fetch.ts';
+import { produceApi, produceResponse } from '../../../common/protocol/generated/produce.ts';
+import { Endpoint } from '../../../test/support/server/endpoint.ts';
+import { requestBody, requestFrame } from '../../../test/support/wire/request-frame.ts';
+import { fetchOf, produceOf } from '../../../test/support/wire/requests.ts';
+import { Budget } from '../../budget/budget.ts';
+import { route } from '../route.ts';
+import { RequestMemory } from './request-memory.ts';
+
+const mib = 1 << 20;
+const produceFrame = (bytes: number, clientId = 'producer'): Uint8Array =>
+  requestFrame(produceApi, 9, requestBody(produceApi, 9, produceOf('t', new Uint8Array(bytes))), {
+    clientId,
+  });
+
+function fetchFrame(partitions: number, clientId: string): Uint8Array {
+  const request = fetchOf('t');
+  request.topics = Array.from({ length: partitions }, () => request.topics[0]!);
+  return requestFrame(fetchApi, 12, requestBody(fetchApi, 12, request), { clientId });
+}
+
+/** Each request waits until the test answers it. */
+function setUp(limit: number) {
+  const started: { readonly clientId: string | null; answer(): void }[] = [];
+  const waiting = <Response>(response: Response) => ({
+    guard: 'betweenNodes' as const,
+    quota: { kind: 'request' } as const,
+    isWrite: false,
+    failure: () => response,
+    handle: (_: unknown, { clientId }: { readonly clientId: string | null }) =>
+      new Promise<Response>((resolve) => void started.push({ clientId, answer: () => resolve(response) })),
+  });
+  const endpoint = new Endpoint({
+    routes: [route(produceApi, waiting(produceResponse({}))), route(fetchApi, waiting(fetchResponse({})))],
+  });
+  const budget = new Budget(() => limit);
+  const requests = new RequestMemory(budget, () => [], endpoint.clock, new Tasks(endpoint, 'checks'));
+  Object.assign(endpoint.services, { requests, budget: requests.frames });
+  return { endpoint, budget, started };
+}
+
+test('idle producers that all send at once wait, although their sockets chose a buffer before', () => {
+  const { endpoint, budget } = setUp(16 * mib);
+  const shared = new Uint8Array(256 << 10);
+  const frame = produceFrame(1_000_000);
+  const idle = Array.from({ length: 120 }, () => endpoint.connect().connection);
+  const buffers = idle.map((connection) => connection.nextBuffer() ?? shared);
+  buffers.forEach((buffer, at) => {
+    buffer.set(frame.subarray(0, buffer.length));
+    idle[at]!.onBytes(buffer);
+  });
+  assert.equal(endpoint.gone.length, 0);
+  assert.ok(budget.used <= budget.limit, `${budget.used} bytes`);
+});
+
+test('a stream that copies, as with TLS, leaves the buffer alone that another connection may be reading', () => {
+  const { endpoint } = setUp(mib);
+  for (const _ of [1, 2]) endpoint.connect().stream.deliver(produceFrame(mib).subarray(0, 900_000));
+  const inUse = endpoint.connect().connection.nextBuffer()!.fill(7);
+  const copying = new TcpStream(new Socket(), new Uint8Array(0), false);
+  copying.setHandler(endpoint.connect().connection);
+  copying.onData(produceFrame(100));
+  assert.ok(inUse.every((byte) => byte === 7));
+});
+
+test('a small request that is queued behind a long one does not hold a large frame back', () => {
+  const { endpoint, started } = setUp(mib);
+  endpoint.connect().stream.deliver(Buffer.concat([fetchFrame(1, 'reader'), fetchFrame(1, 'reader')]));
+  endpoint.connect().stream.deliver(produceFrame(mib));
+  assert.equal(started.at(-1)!.clientId, 'producer');
+});
+
+test('the large fetch of a follower passes the Produce requests that wait for it', async () => {
+  const { endpoint, started } = setUp(mib);
+  for (const _ of [1, 2]) {
+    endpoint.connect().stream.deliver(produceFrame(900_000));
+  }
+  endpoint.connect().stream.deliver(fetchFrame(5_000, 'broker-2-fetcher-0'));
+  await endpoint.timers.run({ untilMs: endpoint.timers.nowMs + 200 });
+  assert.equal(started.at(-1)!.clientId, 'broker-2-fetcher-0');
+});
+
+test('a delayed producer gets its turn before the next request of a busy one', async () => {
+  const { endpoint, started } = setUp(4 * mib);
+  endpoint.connect().stream.deliver(produceFrame(2 * mib - 50_000, 'large'));
+  const frame = produceFrame(100_000, 'busy');
+  endpoint.connect().stream.deliver(Buffer.concat([frame, frame]));
+  endpoint.connect().stream.deliver(produceFrame(100_000, 'delayed'));
+  started[1]!.answer();
+  await endpoint.turn();
+  assert.deepEqual(
+    started.map(({ clientId }) => clientId),
+    ['large', 'busy', 'delayed'],
+  );
+});
