@@ -100,9 +100,9 @@ function reservedFiles(openFiles: number): BudgetTable['files'] {
     runtime: part(8, 128),
     peers: part(16, 1024),
     log: part(16, 512),
-    segments: part(4, 4096),
+    segments: part(8, 4096),
     admin: part(32, 256),
-    registry: part(8, 2048),
+    registry: part(16, 2048),
   };
 }
 

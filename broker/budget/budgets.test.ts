@@ -52,7 +52,7 @@ test('the descriptors stay within the limit, and clients get a quarter of them o
   for (const openFiles of [256, 1024, 65_536, 2 ** 30]) {
     const { files, shares } = tableOf(512, 0.6, openFiles);
     assert.ok(sumOf(files) + shares.descriptors.max <= openFiles);
-    assert.ok(shares.descriptors.max >= openFiles / 4);
+    assert.ok(shares.descriptors.max >= openFiles / 2);
   }
 });
 
