@@ -26,6 +26,7 @@ import { isMirrored } from '../core/metadata/feature-records/topic-mirror.ts';
 import { hiddenName } from '../../common/protocol/hidden-name.ts';
 import { undeleteVersion } from '../core/metadata/features.ts';
 import { budgetTable } from '../budget/budget-table.ts';
+import { dateAfterComparison } from '../log/segment/undated-segments.ts';
 import { IndexPages } from '../log/segment/index-pages.ts';
 
 export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep' | 'onLostFile'> {
@@ -122,6 +123,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   });
   const files = new FilePool(disk, table.files.segments, new IndexPages({ bytesMax: table.caches.indexes }));
   files.clock = clock;
+  dateAfterComparison(files, clock, (error) => store?.onWriteFailure(error));
   files.onDamagedIndex = (segment) => logger.warn('a damaged index is rebuilt', { segment });
   try {
     const opened = await openLogStore({

@@ -40,6 +40,11 @@ export class TrustedClock implements Clock {
   readonly monotonic: () => MonotonicMs;
   /** The value of `caudal.health.enable`. */
   isEnabled: () => boolean = () => true;
+  /** False if no other node is known to run. */
+  expectsPeer: () => boolean = () => true;
+  awaitsPeer: Clock['awaitsPeer'];
+  onFirstComparison: Clock['onFirstComparison'];
+  readonly #startBase: number;
   readonly #machine: Clock;
   readonly #logger: BrokerPorts['logger'];
   #outcome: ClockOutcome;
@@ -60,6 +65,10 @@ export class TrustedClock implements Clock {
     this.#outcome = hasPeers ? 'waiting' : 'alone';
     this.#checkedWallMs = clock.wall();
     this.#machineBase = this.#checkedWallMs - clock.monotonic();
+    this.#startBase = this.#machineBase;
+    if (!hasPeers) return;
+    this.awaitsPeer = () => this.isEnabled() && this.expectsPeer();
+    this.onFirstComparison = [];
   }
 
   /** Call it at the start, with the last time that the data folder has seen. */
@@ -135,7 +144,19 @@ export class TrustedClock implements Clock {
   }
 
   /** Takes the answer to a heartbeat. A controller of Apache Kafka or of release 0.3.0 sends no verdict. */
-  accept(verdict: ClockVerdict | undefined, askedAtMs: number): void {
+  accept(verdict: ClockVerdict | undefined, askedAtMs: number, includesPeer = false): void {
+    this.#follow(verdict, askedAtMs);
+    const callbacks = this.onFirstComparison;
+    if (callbacks === undefined) return;
+    // Two clocks that agree may be no majority, but they exclude a single wrong clock.
+    if (includesPeer || this.#outcome !== 'waiting') this.awaitsPeer = undefined;
+    if (this.#outcome === 'waiting') return;
+    this.onFirstComparison = undefined;
+    const wasBehind = this.wall() - this.monotonic() - this.#startBase > clockToleranceMs;
+    for (const callback of callbacks) callback(wasBehind);
+  }
+
+  #follow(verdict: ClockVerdict | undefined, askedAtMs: number): void {
     const { monotonicMs } = this.report();
     if (verdict === undefined || verdict.outcome === 'alone') {
       if (this.#other === undefined || this.#distrustEndsAt < Infinity) this.#outcome = 'alone';

@@ -49,6 +49,7 @@ export function producePath(context: BrokerContext, { replicas, membership }: Pa
     validator,
     crc32c,
     batchBytesMax,
+    clock,
     sickDisk: context.node?.sickDisk,
   });
   const recompression = new Recompression({

@@ -11,6 +11,10 @@ export interface Clock {
   doubt?(): TimeRange | undefined;
   /** True if `wall` may differ from the clock of the machine, which dates the files. */
   readonly isContradicted?: boolean;
+  /** Returns true while writes of clients must wait for the clock of another node. */
+  readonly awaitsPeer?: (() => boolean) | undefined;
+  /** The callbacks for the first comparison of clocks. Undefined if none is pending. */
+  readonly onFirstComparison?: ((wasBehind: boolean) => void)[] | undefined;
 }
 
 /** The true time is between these two. */

@@ -43,7 +43,8 @@ const readings: Readonly<Record<string, number>> = {
   'log/kept/entry-builder.ts': 3,
   'log/kept/kept-store.ts': 1,
   'log/log-store.ts': 4,
-  'log/segment/segment.ts': 2,
+  'log/segment/segment.ts': 3,
+  'log/segment/undated-segments.ts': 1,
   'log/producers/producer-expiry.ts': 3,
 
   // They only show a time or an age.
@@ -78,7 +79,7 @@ const readings: Readonly<Record<string, number>> = {
   // They handle a wrong clock themselves.
   'host/deadline-clock.ts': 3,
   'host/replication/append/record-validator.ts': 2,
-  'host/trusted-clock.ts': 4,
+  'host/trusted-clock.ts': 5,
 };
 
 test('each reading of the wall clock in a broker is known to expire nothing', () => {

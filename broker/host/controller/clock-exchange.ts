@@ -57,6 +57,7 @@ export class ClockExchange {
   readonly #options: ClockExchangeOptions;
   #comparison: ClockComparison;
   #formingBrokers: number;
+  #hasHeardPeer = false;
 
   constructor(options: ClockExchangeOptions) {
     this.#options = options;
@@ -65,22 +66,24 @@ export class ClockExchange {
   }
 
   /** Sends a heartbeat of this node's broker. */
-  async send(registry: BrokerRegistry, request: BrokerHeartbeatRequest): Promise<BrokerHeartbeatResponse> {
+  async send(registry: BrokerRegistry, request: BrokerHeartbeatRequest, isToPeer: boolean): Promise<BrokerHeartbeatResponse> {
     const { clock } = this.#options;
     const { wallMs, monotonicMs } = clock.report();
     const response = await registry.heartbeat(withNumbers(request, [wallMs, monotonicMs]));
-    if (response.errorCode === errorCode.NONE) clock.accept(verdictIn(response), monotonicMs);
+    if (response.errorCode === errorCode.NONE) clock.accept(verdictIn(response), monotonicMs, isToPeer);
     return response;
   }
 
   /** This node has become the active controller. */
   begin(): void {
+    this.#hasHeardPeer = false;
     this.#comparison = new ClockComparison(this.#options.brokerId, this.#options.sessionTimeoutMs);
   }
 
   /** Call it when a heartbeat with the current epoch of its broker arrives. */
   hear(request: BrokerHeartbeatRequest): void {
     const broker = brokerId(request.brokerId);
+    this.#hasHeardPeer ||= broker !== this.#options.brokerId;
     const numbers = numbersIn(request, 2);
     const report = numbers && { wallMs: numbers[0]!, monotonicMs: numbers[1]! };
     const heartbeat = { broker, brokerEpoch: request.brokerEpoch, report };
@@ -95,7 +98,7 @@ export class ClockExchange {
     if (brokers.size >= this.#formingBrokers) this.#formingBrokers = 0;
     const own = clock.report();
     const verdict = this.#comparison.judge(own, brokers.keys(), this.#formingBrokers);
-    clock.accept(verdict, own.monotonicMs);
+    clock.accept(verdict, own.monotonicMs, this.#hasHeardPeer);
     return withNumbers(response, [
       clockOutcomes.indexOf(verdict.outcome),
       verdict.earliestMs,

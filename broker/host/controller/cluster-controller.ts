@@ -84,7 +84,7 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
   }
 
   heartbeat(request: BrokerHeartbeatRequest): Promise<BrokerHeartbeatResponse> {
-    return this.#clocks.send(this.#registry, request);
+    return this.#clocks.send(this.#registry, request, !this.active.isHere);
   }
 
   /** Pending commands for other nodes reject with ProposalError. */

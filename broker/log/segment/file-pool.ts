@@ -39,6 +39,8 @@ export class FilePool {
   trust: TrustPorts | undefined;
   /** While the clock of the machine is contradicted, a change of a segment must set the time of its file. */
   clock: Clock | undefined;
+  /** The segments that have changed since the start. Undefined after the first comparison of clocks. */
+  undated: Set<{ setLastWriteTime(timeMs: number): void }> | undefined;
   /** Called once before the damaged indexes of a segment are rebuilt. */
   onDamagedIndex: ((logPath: string) => void) | undefined;
   readonly indexPages: IndexPages;

@@ -109,14 +109,16 @@ export class Segment {
     let hasGap = false;
     for (let index = 0; index < batches.length; index++) hasGap ||= batches[index]!.followsGap;
     if (hasGap) this.proof.add(buffers);
+    const beforeMs = files.undated && this.#noteUndated();
     const file = files.use(this.logPath);
     file.writeSync(buffers, this.size);
     if (files.clock?.isContradicted === true) file.setModifiedMs(now ?? files.clock.wall());
+    if (beforeMs !== undefined) file.setModifiedMs(beforeMs);
     // Compaction appends without a time. Its copies are verified at their first read.
     if (files.trust !== undefined && now !== undefined)
       this.ranges.onAppend(file, buffers, batches.at(-1)!.lastOffset + 1, files.trust);
     if (this.size === 0) this.firstWriteTime = now;
-    this.#lastWriteTime = now;
+    this.#lastWriteTime = beforeMs ?? now;
     for (const batch of batches) {
       this.indexes.add(batch, this.size, indexIntervalBytes);
       if (this.firstTimestamp < 0) this.firstTimestamp = batch.maxTimestamp;
@@ -156,8 +158,23 @@ export class Segment {
     if (this.size === 0 || (this.knownMaxTimestamp ?? -1) >= 0) return;
     const times = sources.filter(({ removed, size }) => !removed && size > 0).map((one) => one.lastWriteTime);
     if (times.length === 0) return;
-    this.#lastWriteTime = Math.max(...times);
-    this.context.files.use(this.logPath).setModifiedMs(this.#lastWriteTime);
+    this.setLastWriteTime(Math.max(...times));
+  }
+
+  /** Throws DiskError. */
+  setLastWriteTime(timeMs: number): void {
+    this.#lastWriteTime = timeMs;
+    if (this.#untimedWriteTime > 0) this.#untimedWriteTime = timeMs;
+    const { disk, files } = this.context;
+    if (!this.removed && disk.exists(this.logPath)) files.use(this.logPath).setModifiedMs(timeMs);
+  }
+
+  /** A clock without a comparison must not make the file older. Returns the time to keep if it would. */
+  #noteUndated(): number | undefined {
+    const { undated, clock } = this.context.files;
+    if (undated === undefined || clock === undefined) return undefined;
+    undated.add(this);
+    return (this.#lastWriteTime ?? 0) > clock.wall() ? this.#lastWriteTime : undefined;
   }
 
   /** Throws DiskError. */
@@ -172,6 +189,8 @@ export class Segment {
     this.context.files.use(this.logPath).truncate(position);
     const { clock } = this.context.files;
     if (clock?.isContradicted === true) this.context.files.use(this.logPath).setModifiedMs(clock.wall());
+    const beforeMs = this.#noteUndated();
+    if (beforeMs !== undefined) this.setLastWriteTime(beforeMs);
     // The truncation must be synced too. Otherwise the removed bytes, or zeros in their place, could reappear after a crash.
     this.syncedBytes = Math.min(this.syncedBytes, position) - 1;
     this.proof.replaceFrom(position, []);

@@ -10,6 +10,7 @@ import { type BatchRefusal, type BatchRules, validateBatch } from '../../../log/
 import type { ProducerBatch } from '../../../core/partition/producer-state.ts';
 import type { Verification } from '../../../core/partition/transaction-verifications.ts';
 import type { CheckedRecords } from '../../../log/batch/record-check.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import {
   attribute,
@@ -36,6 +37,7 @@ export type AppendFault =
   | 'unproven-retry'
   | 'transactional'
   | 'storage'
+  | 'unknown-time'
   | 'reserved';
 
 export interface AppendRefusal extends Omit<BatchRefusal, 'fault'> {
@@ -69,6 +71,7 @@ export interface AppendPathOptions {
   readonly replicas: ReplicaManager;
   readonly validator: RecordValidator;
   readonly crc32c: Crc32c;
+  readonly clock: Pick<Clock, 'awaitsPeer'>;
   /** Largest batch that fits into the write-ahead log. */
   readonly batchBytesMax: number;
   /** Undefined if this broker is a cluster of its own. */
@@ -115,6 +118,8 @@ export class AppendPath {
   append(request: AppendRequest): Appended | AppendRefusal {
     const { replicas } = this.#options;
     const { partition, records } = request;
+    if (this.#options.clock.awaitsPeer?.() === true)
+      return { fault: 'unknown-time', message: 'this broker has not compared its clock with another yet' };
     const refusal = this.check(request);
     if (refusal !== undefined) return refusal;
     if (!partition.isWritable) return { fault: 'storage', message: 'the disk of this partition is offline' };
