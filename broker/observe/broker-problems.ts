@@ -19,6 +19,8 @@ export interface ProblemSources {
   /** Undefined if this broker is a cluster of its own. */
   readonly health: Pick<NodeHealth, 'verdict'> | undefined;
   readonly clock?: Pick<TrustedClock, 'aheadMs' | 'contradictedForMs'>;
+  /** Only for a single broker. */
+  readonly diskFault?: 'full-disk' | 'failed-disk' | undefined;
 }
 
 const units = [
@@ -84,13 +86,21 @@ export function brokerProblemOf(finding: HealthFinding): BrokerProblem {
   };
 }
 
-/** A single broker gets no verdict, but it notices a jump of its clock. */
-function findingsIn({ metadata, health, clock }: ProblemSources): readonly HealthFinding[] {
+/** A single broker gets no verdict, but it notices a jump of its clock, and a disk that refuses writes. */
+function findingsIn({ metadata, health, clock, diskFault }: ProblemSources): readonly HealthFinding[] {
   if (health !== undefined) return health.verdict.findings;
   const [broker] = metadata.image().brokers.keys();
-  if (broker === undefined || clock === undefined || clock.aheadMs() === 0) return [];
-  const times = { forMs: clock.contradictedForMs, measuredMs: clock.aheadMs(), usualMs: 0 };
-  return [{ broker, cause: 'wrong-clock', outcome: 'reported', peers: [], ...times }];
+  if (broker === undefined) return [];
+  const own = { broker, outcome: 'reported', peers: [], forMs: 0, measuredMs: 0, usualMs: 0 } as const;
+  const findings: HealthFinding[] = diskFault === undefined ? [] : [{ ...own, cause: diskFault }];
+  if (clock !== undefined && clock.aheadMs() !== 0)
+    findings.push({
+      ...own,
+      cause: 'wrong-clock',
+      forMs: clock.contradictedForMs,
+      measuredMs: clock.aheadMs(),
+    });
+  return findings;
 }
 
 export const brokerProblemsIn = (sources: ProblemSources): BrokerProblem[] =>

@@ -1,8 +1,11 @@
 // The APIs of administrators: commands that the active controller executes, and descriptions of the metadata.
 
 import { AbsenceReports } from '../host/controller/absence-reports.ts';
+import { brokerProblemsIn } from '../observe/broker-problems.ts';
+import { stoppingLossesIn } from '../observe/safety.ts';
 import type { AdminDependencies, FeatureCommandRoutes } from '../server/api/admin-dependencies.ts';
 import { describeClusterRoute } from '../server/api/cluster/describe-cluster.ts';
+import { describeLocationsRoute } from '../server/api/cluster/describe-locations.ts';
 import { withLoggerChanges } from '../server/api/configs/broker-loggers.ts';
 import { describeConfigsRoute } from '../server/api/configs/describe-configs.ts';
 import { listConfigResourcesRoute } from '../server/api/configs/list-config-resources.ts';
@@ -14,9 +17,10 @@ import { describeUserScramCredentialsRoute } from '../server/api/security/descri
 import { describeTopicPartitionsRoute } from '../server/api/topics/describe-topic-partitions.ts';
 import { listPartitionReassignmentsRoute } from '../server/api/topics/list-partition-reassignments.ts';
 import { afterLogsChanged, commandRoutes } from '../server/cluster/command-routes.ts';
+import type { AnyRoute } from '../server/route.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
-import type { PartitionsPart } from './partitions.ts';
+import { diskFaults, type PartitionsPart } from './partitions.ts';
 
 export interface AdminPart extends Part {
   readonly absences: AbsenceReports;
@@ -37,6 +41,15 @@ export function adminDependencies(context: BrokerContext): AdminDependencies {
   };
 }
 
+function singleLocationsRoute({ metadata, configs, clock, storage }: BrokerContext): AnyRoute {
+  return describeLocationsRoute(
+    { metadata },
+    () => stoppingLossesIn({ metadata, configs, quorum: undefined }) ?? [],
+    () =>
+      brokerProblemsIn({ metadata, health: undefined, clock, diskFault: diskFaults[storage.store.state] }),
+  );
+}
+
 export function adminPart(
   context: BrokerContext,
   { replicas }: PartitionsPart,
@@ -55,6 +68,7 @@ export function adminPart(
     absences: new AbsenceReports(context.controller),
     routes: [
       ...commands,
+      ...(node === undefined ? [singleLocationsRoute(context)] : []),
       describeAclsRoute(dependencies),
       describeClientQuotasRoute(dependencies),
       describeClusterRoute(dependencies),

@@ -94,7 +94,8 @@ export function contextOf(opened: OpenedBroker): BrokerContext {
   const config = (): BrokerConfig => configs.brokerConfig(metadata.image());
   opened.clock.isEnabled = () => config().caudalHealthEnable;
   if (node !== undefined)
-    opened.clock.expectsPeer = () => node.formingBrokers > 1 || node.voterIds().some((id) => id !== loaded.config.nodeId);
+    opened.clock.expectsPeer = () =>
+      node.formingBrokers > 1 || node.voterIds().some((id) => id !== loaded.config.nodeId);
   return {
     ...opened,
     brokerId: storage.identity.nodeId,

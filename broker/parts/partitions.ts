@@ -40,7 +40,7 @@ export interface PartitionsPart<Tier extends RemoteTier = RemoteTier> extends Pa
   readonly backgroundReads: ReadPath;
 }
 
-const diskFaults = { online: undefined, full: 'full-disk', offline: 'failed-disk' } as const;
+export const diskFaults = { online: undefined, full: 'full-disk', offline: 'failed-disk' } as const;
 
 export function partitionsPart<Tier extends RemoteTier>(
   context: BrokerContext,

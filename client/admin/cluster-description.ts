@@ -70,7 +70,7 @@ export interface LocationsDescription {
   readonly brokerProblems: readonly BrokerProblem[] | undefined;
 }
 
-/** Undefined for Apache Kafka, release 0.2.0 and a single broker, and without the right to describe the cluster. */
+/** Undefined for Apache Kafka, release 0.2.0 and a single broker of 0.3.0, and without the right to describe the cluster. */
 export async function describeLocations(
   cluster: Cluster,
   { omitsLosses = false }: { readonly omitsLosses?: boolean } = {},

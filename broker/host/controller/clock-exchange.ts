@@ -66,7 +66,11 @@ export class ClockExchange {
   }
 
   /** Sends a heartbeat of this node's broker. */
-  async send(registry: BrokerRegistry, request: BrokerHeartbeatRequest, isToPeer: boolean): Promise<BrokerHeartbeatResponse> {
+  async send(
+    registry: BrokerRegistry,
+    request: BrokerHeartbeatRequest,
+    isToPeer: boolean,
+  ): Promise<BrokerHeartbeatResponse> {
     const { clock } = this.#options;
     const { wallMs, monotonicMs } = clock.report();
     const response = await registry.heartbeat(withNumbers(request, [wallMs, monotonicMs]));

@@ -262,7 +262,8 @@ export abstract class CoordinatorShard<
       // A client can retry. Other decisions, such as the end of a session, are appended, and committed when enough replicas are in sync.
       if (!partition.isWritable || (isAsked && partition.isUnderMinIsr()))
         return errorCode.COORDINATOR_NOT_AVAILABLE;
-      if (isAsked && this.#dependencies.clock.awaitsPeer?.() === true) return errorCode.COORDINATOR_NOT_AVAILABLE;
+      if (isAsked && this.#dependencies.clock.awaitsPeer?.() === true)
+        return errorCode.COORDINATOR_NOT_AVAILABLE;
       if (batches.some((batch) => batch.length > batchBytesMax)) return errorCode.UNKNOWN_SERVER_ERROR;
     }
     assert(this.#state === 'active', 'only an active shard applies and appends records');

@@ -5,7 +5,11 @@ import type { Clock } from '../../../common/port/clock.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import type { FilePool } from './file-pool.ts';
 
-export function dateAfterComparison(files: FilePool, clock: Clock, onFailure: (error: DiskError) => void): void {
+export function dateAfterComparison(
+  files: FilePool,
+  clock: Clock,
+  onFailure: (error: DiskError) => void,
+): void {
   if (clock.onFirstComparison === undefined) return;
   const undated = (files.undated ??= new Set());
   clock.onFirstComparison.push((wasBehind) => {

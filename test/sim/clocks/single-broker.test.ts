@@ -4,11 +4,14 @@ import { test } from 'node:test';
 import type { Broker } from '../../../broker/broker.ts';
 import type { PartitionLog } from '../../../broker/log/partition-log.ts';
 import { brokerProblemsIn } from '../../../broker/observe/broker-problems.ts';
+import { statusText } from '../../../cli/cluster/status-text.ts';
+import { clusterStatus } from '../../../client/admin/cluster-status.ts';
 import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { createTopicsOf, produceOf } from '../../support/wire/requests.ts';
 import { startBroker } from '../world/sim-broker.ts';
+import { SimClient } from '../world/sim-client.ts';
 import { askBroker } from '../world/sim-request.ts';
 import { SimWorld } from '../world/sim-world.ts';
 
@@ -39,6 +42,10 @@ class SingleBroker {
   async write(): Promise<void> {
     const request = produceOf('orders', batchOf([record('value', { timestamp: -1 })]));
     await askBroker(this.client.ports, this.machine.address, { api: produceApi, version: 12, request });
+  }
+
+  async status(): Promise<string> {
+    return statusText(await clusterStatus(new SimClient(this.client, this.machine).cluster));
   }
 
   assertRecords(count: number): void {
@@ -100,4 +107,14 @@ story('a single broker names a jump of its clock as a problem', async ({ machine
   machine.clock.skewMs = monthMs;
   await world.sleep(1_000);
   assert.equal(brokerProblemsIn(broker)[0]?.detail, 'The clock is 30 days ahead.');
+});
+
+story('the status of a single broker names a jump of its clock, and its full disk', async (single) => {
+  const { clock, disk } = single.machine;
+  assert.doesNotMatch(await single.status(), /Broker 1|loss/);
+  clock.skewMs = monthMs;
+  assert.match(await single.status(), /^Broker 1 has a wrong clock\. The clock is 30 days ahead\.$/m);
+  disk.capacityBytes = 0;
+  await single.write();
+  assert.match(await single.status(), /^Broker 1 has a full disk\.$/m);
 });
