@@ -123,7 +123,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   });
   const files = new FilePool(disk, table.files.segments, new IndexPages({ bytesMax: table.caches.indexes }));
   files.clock = clock;
-  dateAfterComparison(files, clock, (error) => store?.onWriteFailure(error));
+  dateAfterComparison(files, clock);
   files.onDamagedIndex = (segment) => logger.warn('a damaged index is rebuilt', { segment });
   try {
     const opened = await openLogStore({

@@ -44,7 +44,6 @@ export class TrustedClock implements Clock {
   expectsPeer: () => boolean = () => true;
   awaitsPeer: Clock['awaitsPeer'];
   onFirstComparison: Clock['onFirstComparison'];
-  readonly #startBase: number;
   readonly #machine: Clock;
   readonly #logger: BrokerPorts['logger'];
   #outcome: ClockOutcome;
@@ -65,7 +64,6 @@ export class TrustedClock implements Clock {
     this.#outcome = hasPeers ? 'waiting' : 'alone';
     this.#checkedWallMs = clock.wall();
     this.#machineBase = this.#checkedWallMs - clock.monotonic();
-    this.#startBase = this.#machineBase;
     if (!hasPeers) return;
     this.awaitsPeer = () => this.isEnabled() && this.expectsPeer();
     this.onFirstComparison = [];
@@ -152,8 +150,7 @@ export class TrustedClock implements Clock {
     if (includesPeer || this.#outcome !== 'waiting') this.awaitsPeer = undefined;
     if (this.#outcome === 'waiting') return;
     this.onFirstComparison = undefined;
-    const wasBehind = this.wall() - this.monotonic() - this.#startBase > clockToleranceMs;
-    for (const callback of callbacks) callback(wasBehind);
+    for (const callback of callbacks) callback();
   }
 
   #follow(verdict: ClockVerdict | undefined, askedAtMs: number): void {

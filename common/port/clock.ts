@@ -14,7 +14,7 @@ export interface Clock {
   /** Returns true while writes of clients must wait for the clock of another node. */
   readonly awaitsPeer?: (() => boolean) | undefined;
   /** The callbacks for the first comparison of clocks. Undefined if none is pending. */
-  readonly onFirstComparison?: ((wasBehind: boolean) => void)[] | undefined;
+  readonly onFirstComparison?: (() => void)[] | undefined;
 }
 
 /** The true time is between these two. */

@@ -79,7 +79,7 @@ const readings: Readonly<Record<string, number>> = {
   // They handle a wrong clock themselves.
   'host/deadline-clock.ts': 3,
   'host/replication/append/record-validator.ts': 2,
-  'host/trusted-clock.ts': 5,
+  'host/trusted-clock.ts': 4,
 };
 
 test('each reading of the wall clock in a broker is known to expire nothing', () => {

@@ -117,6 +117,7 @@ export class FilePool {
   }
 
   async closeInSlices(budget: WorkBudget): Promise<void> {
+    this.undated?.clear();
     for (const path of this.#entries.keys()) {
       if (budget.isSpent()) await budget.nextSlice();
       this.drop(path);
@@ -124,6 +125,7 @@ export class FilePool {
   }
 
   closeAll(): void {
+    this.undated?.clear();
     for (const path of this.#entries.keys()) this.drop(path);
   }
 }

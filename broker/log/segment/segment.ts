@@ -9,6 +9,7 @@ import { OffsetProof } from './offset-proof.ts';
 import { SegmentIndexes } from './segment-indexes.ts';
 import { SegmentRanges } from './segment-ranges.ts';
 import { TransactionIndex } from './transaction-index.ts';
+import { undatedMs } from './undated-segments.ts';
 
 export type { SegmentContext };
 
@@ -84,6 +85,7 @@ export class Segment {
     const { size, modifiedMs } = context.disk.stat(`${context.directory}/${segmentName(baseOffset)}.log`);
     const segment = new Segment(context, baseOffset, size, nextOffset);
     segment.#lastWriteTime = modifiedMs;
+    if (modifiedMs === undatedMs) segment.#noteUndated();
     return segment;
   }
 
@@ -109,16 +111,15 @@ export class Segment {
     let hasGap = false;
     for (let index = 0; index < batches.length; index++) hasGap ||= batches[index]!.followsGap;
     if (hasGap) this.proof.add(buffers);
-    const beforeMs = files.undated && this.#noteUndated();
     const file = files.use(this.logPath);
     file.writeSync(buffers, this.size);
-    if (files.clock?.isContradicted === true) file.setModifiedMs(now ?? files.clock.wall());
-    if (beforeMs !== undefined) file.setModifiedMs(beforeMs);
+    if (files.undated !== undefined) this.#markUndated();
+    else if (files.clock?.isContradicted === true) file.setModifiedMs(now ?? files.clock.wall());
     // Compaction appends without a time. Its copies are verified at their first read.
     if (files.trust !== undefined && now !== undefined)
       this.ranges.onAppend(file, buffers, batches.at(-1)!.lastOffset + 1, files.trust);
     if (this.size === 0) this.firstWriteTime = now;
-    this.#lastWriteTime = beforeMs ?? now;
+    if (files.undated === undefined) this.#lastWriteTime = now;
     for (const batch of batches) {
       this.indexes.add(batch, this.size, indexIntervalBytes);
       if (this.firstTimestamp < 0) this.firstTimestamp = batch.maxTimestamp;
@@ -158,7 +159,8 @@ export class Segment {
     if (this.size === 0 || (this.knownMaxTimestamp ?? -1) >= 0) return;
     const times = sources.filter(({ removed, size }) => !removed && size > 0).map((one) => one.lastWriteTime);
     if (times.length === 0) return;
-    this.setLastWriteTime(Math.max(...times));
+    this.#lastWriteTime = Math.max(...times);
+    this.context.files.use(this.logPath).setModifiedMs(this.#lastWriteTime);
   }
 
   /** Throws DiskError. */
@@ -169,12 +171,15 @@ export class Segment {
     if (!this.removed && disk.exists(this.logPath)) files.use(this.logPath).setModifiedMs(timeMs);
   }
 
-  /** A clock without a comparison must not make the file older. Returns the time to keep if it would. */
-  #noteUndated(): number | undefined {
+  #markUndated(): void {
+    this.context.files.use(this.logPath).setModifiedMs(undatedMs);
+    this.#noteUndated();
+  }
+
+  #noteUndated(): void {
     const { undated, clock } = this.context.files;
-    if (undated === undefined || clock === undefined) return undefined;
-    undated.add(this);
-    return (this.#lastWriteTime ?? 0) > clock.wall() ? this.#lastWriteTime : undefined;
+    undated?.add(this);
+    this.#lastWriteTime = clock?.wall();
   }
 
   /** Throws DiskError. */
@@ -187,10 +192,9 @@ export class Segment {
   truncate(position: number, nextOffset: number): void {
     this.ranges.revokeFrom(position);
     this.context.files.use(this.logPath).truncate(position);
-    const { clock } = this.context.files;
-    if (clock?.isContradicted === true) this.context.files.use(this.logPath).setModifiedMs(clock.wall());
-    const beforeMs = this.#noteUndated();
-    if (beforeMs !== undefined) this.setLastWriteTime(beforeMs);
+    const { clock, undated } = this.context.files;
+    if (undated !== undefined) this.#markUndated();
+    else if (clock?.isContradicted === true) this.context.files.use(this.logPath).setModifiedMs(clock.wall());
     // The truncation must be synced too. Otherwise the removed bytes, or zeros in their place, could reappear after a crash.
     this.syncedBytes = Math.min(this.syncedBytes, position) - 1;
     this.proof.replaceFrom(position, []);

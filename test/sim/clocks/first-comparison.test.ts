@@ -41,7 +41,8 @@ function assertDatedToday(cluster: ScriptedCluster): void {
   const { active, logStartOffset } = cluster.log(2);
   assert.equal(logStartOffset, 0);
   const { modifiedMs } = cluster.machine(2).disk.stat(active.logPath);
-  assert.ok(Math.min(modifiedMs, active.lastWriteTime) > cluster.machine(1).clock.wall() - 60_000);
+  for (const timeMs of [modifiedMs, active.lastWriteTime])
+    assert.ok(Math.abs(timeMs - cluster.machine(1).clock.wall()) < 60_000);
 }
 
 story('a leader takes records and offsets only after a comparison', async ({ cluster, client, admin }) => {
@@ -71,15 +72,18 @@ story('the first comparison corrects the date of copied records', async ({ clust
   assertDatedToday(cluster);
 });
 
-story('a start that ends before its comparison makes no file older', async ({ cluster, client }) => {
-  await cluster.create(orders, [1, 2]);
-  assert.equal(await client.write(1, 'first', { timestamp: -1 }), 0);
-  await stopBehind(cluster);
-  assert.equal(await client.write(1, 'second', { timestamp: -1 }), 1);
-  await startUncompared(cluster);
-  assert.equal(cluster.log(2).writtenOffset, 2);
-  await cluster.stop(2);
-  await cluster.start([2]);
-  await cluster.world.sleep(3_000);
-  assertDatedToday(cluster);
-});
+story(
+  'a start that ends before its comparison leaves the date to the next one',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [1, 2]);
+    await stopBehind(cluster);
+    assert.equal(await client.write(1, 'value', { timestamp: -1 }), 0);
+    await startUncompared(cluster);
+    assert.equal(cluster.log(2).writtenOffset, 1);
+    await cluster.stop(2);
+    cluster.machine(2).clock.skewMs = 0;
+    await cluster.start([2]);
+    await cluster.world.sleep(3_000);
+    assertDatedToday(cluster);
+  },
+);
