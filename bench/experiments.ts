@@ -10,6 +10,7 @@ import type { Experiment } from './experiment.ts';
 import { neighbours } from './neighbours/rows.ts';
 import { unsyncedReplay } from './neighbours/unsynced-replay.ts';
 import type { Options } from './options.ts';
+import { accidents } from './rows/accidents.ts';
 import { brokerCount } from './rows/broker-count.ts';
 import { bucketReaders } from './rows/bucket-readers.ts';
 import { catchUp } from './rows/catch-up.ts';
@@ -62,6 +63,7 @@ export const experiments: readonly Experiment[] = [
   perfTests,
   clusterFailures,
   sickBroker,
+  accidents,
   clusterFootprint,
   brokerCount,
   manyPartitions,
