@@ -13,13 +13,19 @@ import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
 import { Tasks } from '../../../common/flow/tasks.ts';
 import type { StreamHandler } from '../../../common/port/network.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
-import { brokerHeartbeatRequest } from '../../../common/protocol/generated/broker-heartbeat.ts';
+import {
+  type BrokerHeartbeatRequest,
+  brokerHeartbeatRequest,
+  brokerHeartbeatResponse,
+} from '../../../common/protocol/generated/broker-heartbeat.ts';
 import { brokerRegistrationRequest } from '../../../common/protocol/generated/broker-registration.ts';
 import { BrokerSessions, type HeardController } from './broker-sessions.ts';
 import type { ControllerGate } from './controller-gate.ts';
 import type { CommitLog } from '../metadata-log/commit-log.ts';
 import { ConfigCache } from '../../core/config/config-cache.ts';
 import { NodeHealth } from '../node-health.ts';
+import { TrustedClock } from '../trusted-clock.ts';
+import { ClockExchange } from './clock-exchange.ts';
 import { HealthJudge } from './health-judge.ts';
 import { ControllerHost } from './controller-host.ts';
 import { MetadataPublisher } from '../metadata/metadata-view.ts';
@@ -113,6 +119,36 @@ class Sessions {
     );
   }
 
+  /** A heartbeat that leaves its broker now, and has not arrived yet. */
+  async sentHeartbeat(brokerId: BrokerId): Promise<BrokerHeartbeatRequest> {
+    const { metadata, ports } = this;
+    const clock = new TrustedClock(ports, true);
+    const sender = new ClockExchange({
+      clock,
+      metadata,
+      brokerId,
+      sessionTimeoutMs: 4_000,
+      formingBrokers: 0,
+    });
+    let sent = brokerHeartbeatRequest({
+      brokerId,
+      brokerEpoch: metadata.image().brokers.get(brokerId)!.epoch,
+      currentMetadataOffset: metadata.image().lastContainedOffset,
+    });
+    await sender.send(
+      {
+        register: () => assert.fail(),
+        heartbeat: async (request) => {
+          sent = request;
+          return brokerHeartbeatResponse({});
+        },
+      },
+      sent,
+      true,
+    );
+    return sent;
+  }
+
   isActive(brokerId: number): boolean {
     return this.metadata.image().brokers.get(brokerId as BrokerId)?.fenced === false;
   }
@@ -129,6 +165,29 @@ test('brokers whose sessions end together are fenced by one command', async () =
   });
   assert.deepEqual(cluster.fenced, [[2, 3]]);
   assert.ok(cluster.isActive(4));
+});
+
+test('a heartbeat that a newer one has overtaken is not judged, and renews no session', async (t) => {
+  const cluster = new Sessions();
+  const { world, sessions } = cluster;
+  const judged = t.mock.method(HealthJudge.prototype, 'onHeartbeat').mock;
+  await world.run(async () => {
+    await cluster.register(2, 'process-2');
+    const old = await cluster.sentHeartbeat(2 as BrokerId);
+    await world.sleep(2_000);
+    const newer = await cluster.sentHeartbeat(2 as BrokerId);
+    await sessions.heartbeat(newer);
+    // A broker repeats a request whose answer is lost.
+    await sessions.heartbeat(newer);
+    await world.sleep(3_000);
+    await assert.rejects(sessions.heartbeat(old), /newer heartbeat/);
+    assert.equal(judged.callCount(), 2);
+    await world.sleep(1_500);
+    assert.deepEqual(cluster.fenced, [[2]]);
+    // A machine that resumes from a snapshot has an earlier monotonic time. It must not stay fenced.
+    await sessions.heartbeat({ ...old, currentMetadataOffset: cluster.metadata.image().lastContainedOffset });
+    assert.ok(cluster.isActive(2));
+  });
 });
 
 for (const [electionMs, leftMs] of [

@@ -33,7 +33,7 @@ import type { HealthJudge } from './health-judge.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import { ProcessWatch } from './process-watch.ts';
 import { shortenedIn } from './shortened-logs-tag.ts';
-import type { ClockExchange } from './clock-exchange.ts';
+import { type ClockExchange, sentMsOf } from './clock-exchange.ts';
 
 /** A node that was the active controller at this time. */
 export interface HeardController {
@@ -64,6 +64,8 @@ interface Session {
   endsAt: WallMs;
   /** -1 before the first heartbeat to this controller. */
   metadataOffset: number;
+  /** The monotonic time of the broker in its newest heartbeat. */
+  readonly sentMs: number;
   /** True if the broker must be fenced, unless it is heard again before. */
   isOver: boolean;
 }
@@ -127,9 +129,9 @@ export class BrokerSessions implements BrokerRegistry, Timed {
     this.#deadlines.stop();
   }
 
-  #renew(id: BrokerId, brokerEpoch: number, metadataOffset = -1): void {
+  #renew(id: BrokerId, brokerEpoch: number, metadataOffset = -1, sentMs = -Infinity): void {
     const endsAt = (this.#deadlines.now() + this.#options.sessionTimeoutMs) as WallMs;
-    this.#sessions.set(id, { brokerEpoch, endsAt, metadataOffset, isOver: false });
+    this.#sessions.set(id, { brokerEpoch, endsAt, metadataOffset, sentMs, isOver: false });
     this.#deadlines.watch(this);
   }
 
@@ -160,7 +162,12 @@ export class BrokerSessions implements BrokerRegistry, Timed {
     const { brokerEpoch, currentMetadataOffset } = request;
     // The session is renewed before the controller has time for the command.
     if (this.#isActive && metadata.image().brokers.get(id)?.epoch === brokerEpoch) {
-      this.#renew(id, brokerEpoch, currentMetadataOffset);
+      const sentMs = sentMsOf(request);
+      const session = this.#sessions.get(id);
+      // It comes from a connection that the broker has given up. Its report and its wishes are out of date.
+      if (sentMs !== undefined && session?.brokerEpoch === brokerEpoch && sentMs < session.sentMs)
+        throw new ProposalError('overtaken', 'a newer heartbeat has overtaken this one');
+      this.#renew(id, brokerEpoch, currentMetadataOffset, sentMs);
       clocks?.hear(request);
       judge.onHeartbeat(request, (other) => this.#sessions.has(other));
     }

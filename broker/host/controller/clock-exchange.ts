@@ -47,6 +47,9 @@ function numbersIn({ unknownTags }: TaggedHeartbeat, count: number): number[] | 
   return numbers.every((value) => Number.isSafeInteger(Math.floor(value))) ? numbers : undefined;
 }
 
+/** The monotonic time of the sender. It orders the heartbeats of one process. */
+export const sentMsOf = (request: BrokerHeartbeatRequest): number | undefined => numbersIn(request, 2)?.[1];
+
 function verdictIn(response: BrokerHeartbeatResponse): ClockVerdict | undefined {
   const numbers = numbersIn(response, 3);
   const outcome = numbers && clockOutcomes[numbers[0]!];

@@ -14,6 +14,8 @@ export type ProposalRefusal =
   | 'queue-full'
   | 'log-unavailable'
   | 'closed'
+  /** A newer heartbeat of the same broker has arrived first. */
+  | 'overtaken'
   /** Another node is the active controller, or none is. If an election has interrupted the command, the result is unknown. */
   | 'not-controller';
 

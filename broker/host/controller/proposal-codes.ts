@@ -7,6 +7,7 @@ import { ProposalError } from './controller-gate.ts';
 export const refusalCode: Readonly<Record<ProposalError['reason'], ErrorCode>> = {
   'queue-full': errorCode.REQUEST_TIMED_OUT,
   'log-unavailable': errorCode.KAFKA_STORAGE_ERROR,
+  overtaken: errorCode.REQUEST_TIMED_OUT,
   closed: errorCode.NOT_CONTROLLER,
   'not-controller': errorCode.NOT_CONTROLLER,
 };
