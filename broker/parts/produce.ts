@@ -6,6 +6,7 @@ import { Recompression } from '../host/replication/append/recompression.ts';
 import { RecordValidator } from '../host/replication/append/record-validator.ts';
 import { batchBytesMax, storageLimits as limits } from '../limits.ts';
 import type { SetConverter } from '../server/api/produce/old-produce.ts';
+import { evictedProducerGate } from '../server/api/produce/evicted-producer-gate.ts';
 import { GateChain } from '../server/api/produce/gate-chain.ts';
 import { ProduceHandler, produceRoute } from '../server/api/produce/produce.ts';
 import type { SetConversionDependencies } from '../server/api/produce/set-conversion.ts';
@@ -82,7 +83,7 @@ export function producePart(
   parts: readonly Part[],
 ): Part {
   const { metadata, deadlines, ports } = context;
-  const gates = parts.flatMap(({ gate }) => gate ?? []);
+  const gates = [evictedProducerGate, ...parts.flatMap(({ gate }) => gate ?? [])];
   const [unreservedNames] = parts.flatMap((part) => part.unreservedNames ?? []);
   const topicMemory = new TopicMemory(ports.budgets.topics, context.brokerId);
   return {

@@ -11,9 +11,21 @@ const offsetOf = ({ batches }: ProducerEntry): number => batches.at(-1)?.lastOff
 const mayBeEvicted = ({ producerId, currentTxnFirstOffset }: ProducerEntry): boolean =>
   isForwardableProducerId(producerId) && currentTxnFirstOffset < 0;
 
+const sparedMax = 64;
+
+/**
+ * Returns a filter for one pass over a log. It rejects the first producers of transactions, so that a leak of other producers does not
+ * cost them their state. An upload also learns from them that the log has transactions.
+ */
+export function unlessSpared(): (entry: ProducerEntry) => boolean {
+  let count = 0;
+  return ({ coordinatorEpoch }) => coordinatorEpoch < 0 || ++count > sparedMax;
+}
+
 /** About a quarter of the producers that may be evicted: those with the oldest batches. */
 export function oldestProducers(entries: ProducerList): Iterable<ProducerEntry> {
-  const candidates = (): IteratorObject<ProducerEntry> => Iterator.from(entries).filter(mayBeEvicted);
+  const candidates = (): IteratorObject<ProducerEntry> =>
+    Iterator.from(entries).filter(mayBeEvicted).filter(unlessSpared());
   const stride = Math.ceil(entries.length / samplesMax);
   const sample = candidates().filter((_, index) => index % stride === 0);
   const offsets = Float64Array.from(sample, offsetOf).sort();

@@ -118,6 +118,8 @@ export class ProducerState {
   #entries = new ProducerTable();
   /** Former values of the producers that changed since the last `keep`. */
   readonly #undo = new Map<number, ProducerEntry | undefined>();
+  /** All entries at the last `keep`, if a reset marker has followed. As objects in `#undo`, they might not fit in the heap. */
+  #beforeReset: ProducerTable | undefined;
   readonly transactions: UnstableTransactions = new UnstableTransactions();
   /** Of the last batch. Snapshots do not have it, so all their batches count as those of an earlier epoch. */
   #leaderEpoch: number | undefined;
@@ -268,14 +270,16 @@ export class ProducerState {
   }
 
   #applyReset(marker: TransactionMarker, offset: Offset, timestamp: number): void {
+    const former = this.#entries;
+    this.#entries = new ProducerTable();
     // A copied marker may follow an open transaction, if the other cluster has compacted its abort marker. Our own reset aborts it later.
-    const ended = [...this.#entries].filter((entry) => entry.currentTxnFirstOffset < 0);
-    for (const { producerId } of ended) this.#set(producerId, undefined);
-    for (const entry of ended) {
+    for (const entry of former) if (entry.currentTxnFirstOffset >= 0) this.#entries.set(entry);
+    for (const entry of former) {
+      if (entry.currentTxnFirstOffset >= 0 || !isForwardedProducerId(entry.producerId)) continue;
       const producerId = unforwardedProducerId(entry.producerId);
-      if (isForwardedProducerId(entry.producerId) && this.get(producerId) === undefined)
-        this.#set(producerId, { ...entry, producerId });
+      if (this.get(producerId) === undefined) this.#entries.set({ ...entry, producerId });
     }
+    this.#beforeReset ??= this.#undone(former);
     // The evicted producers were those of the other cluster.
     this.evictedUpTo = -1;
     const aborts = Math.max(0, marker.producerEpoch);
@@ -318,10 +322,11 @@ export class ProducerState {
    */
   entriesAfter(replay: (changed: ProducerState) => void): ProducerList {
     const changed = new ProducerState();
-    changed.restore([...this.#undo.values()].filter((former) => former !== undefined));
+    changed.restore(this.#beforeReset ?? [...this.#undo.values()].filter((former) => former !== undefined));
     changed.#leaderEpoch = this.#leaderEpoch;
     changed.#leaderEpochStart = this.#leaderEpochStart;
     replay(changed);
+    if (this.#beforeReset !== undefined) return changed.#entries;
     const entries = this.#entries.copy();
     for (const producerId of this.#undo.keys()) entries.delete(producerId);
     for (const entry of changed.#entries) if (this.#undo.has(entry.producerId)) entries.set(entry);
@@ -346,6 +351,7 @@ export class ProducerState {
 
   /** Makes the changes so far permanent. */
   keep(): void {
+    this.#beforeReset = undefined;
     if (this.#undo.size > 0) this.#undo.clear();
     this.#reportSize();
   }
@@ -385,11 +391,17 @@ export class ProducerState {
     this.#entries.set(evictionNote(this.get(evictionNoteId), this.evictedUpTo, storedEpoch));
   }
 
+  #undone(entries: ProducerTable): ProducerTable {
+    for (const [producerId, former] of this.#undo)
+      if (former === undefined) entries.delete(producerId);
+      else entries.set(former);
+    return entries;
+  }
+
   /** Reverts every change since the last `keep`, when the log ended at `end`. */
   rollback(end: Offset): void {
-    for (const [producerId, former] of this.#undo)
-      if (former === undefined) this.#entries.delete(producerId);
-      else this.#entries.set(former);
+    this.#entries = this.#beforeReset ?? this.#undone(this.#entries);
+    this.#beforeReset = undefined;
     this.#undo.clear();
     this.evictedUpTo = this.get(evictionNoteId)?.lastTimestamp ?? -1;
     this.transactions.truncate(end);
@@ -419,6 +431,7 @@ export class ProducerState {
   }
 
   clear(): void {
+    this.#beforeReset = undefined;
     this.#leaderEpoch = undefined;
     this.#entries = new ProducerTable();
     this.evictedUpTo = -1;

@@ -91,3 +91,18 @@ test('a full budget evicts the oldest producers without a transaction, and notes
   memory.remove(state);
   assert.equal(budget.used, 0);
 });
+
+test('an eviction spares the first 64 producers of transactions', () => {
+  const state = new ProducerState();
+  for (let id = 0; id < 1_000; id++) write(state, id, id, id >= 900);
+  for (let producerId = 900; producerId < 1_000; producerId++)
+    state.applyMarker(
+      { kind: 'commit', producerId, producerEpoch: 1, coordinatorEpoch: 0 },
+      2 * producerId,
+      0,
+    );
+  state.keep();
+  state.pack();
+  state.evictOldest();
+  for (let id = 900; id < 1_000; id++) assert.equal(state.get(id) !== undefined, id < 964, `producer ${id}`);
+});

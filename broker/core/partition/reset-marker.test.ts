@@ -80,6 +80,17 @@ test('a rollback restores the producers from before the reset', () => {
   assert.equal(state.reset, undefined);
 });
 
+test('a roll and a rollback undo the batches on both sides of a reset', () => {
+  const state = copiedState();
+  write(state, 3, batch(9, 0));
+  state.applyMarker(resetMarker(0, 5), 4, 0);
+  write(state, 5, batch(7, 0));
+  const expected = new Set(copiedState().entries());
+  assert.deepEqual(new Set(state.entriesAfter(() => undefined)), expected);
+  state.rollback(3 as Offset);
+  assert.deepEqual(new Set(state.entries()), expected);
+});
+
 test('the reset does not expire', () => {
   const state = copiedState();
   state.applyMarker(resetMarker(0, 5), 3, 0);

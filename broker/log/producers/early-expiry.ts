@@ -2,6 +2,7 @@
 
 import { DiskError } from '../../../common/port/disk.ts';
 import type { Budget } from '../../budget/budget.ts';
+import { unlessSpared } from '../../core/partition/producer-eviction.ts';
 import { fewProducers, retryWindowMs } from '../../core/partition/producer-state.ts';
 import type { LogStore } from '../log-store.ts';
 import { expireProducers } from './producer-expiry.ts';
@@ -20,7 +21,7 @@ export async function expireEarly(store: LogStore, budget: Budget, isStopped: ()
         if (store.context.budget.isSpent()) await store.context.budget.nextSlice();
         if (isStopped() || budget.used < budget.limit / 2) break;
         if (stored.log.closed || store.truncator.isTruncating(stored)) continue;
-        producers += await expireProducers(store, stored, idleMs);
+        producers += await expireProducers(store, stored, idleMs, unlessSpared());
       }
       if (producers > 0)
         store.context.logger.warn('idle producers expired early for lack of memory', { producers, idleMs });

@@ -70,6 +70,7 @@ export async function expireProducers(
   store: LogStore,
   stored: StoredPartition,
   idleMs: number,
+  mayExpire: (entry: ProducerEntry) => boolean = () => true,
 ): Promise<number> {
   const { log, idleTimesStoredAt: storedAt } = stored;
   const { producers, truncations } = log;
@@ -97,7 +98,8 @@ export async function expireProducers(
     const step = Array.from({ length }, () => entries.next().value as ProducerEntry);
     const notes = step.filter(({ producerId }) => producerId === evictionNoteId);
     const count =
-      producers.expire(now, idleMs + doubtMs, step) + producers.expire(now, retryWindowMs + doubtMs, notes);
+      producers.expire(now, idleMs + doubtMs, step.filter(mayExpire)) +
+      producers.expire(now, retryWindowMs + doubtMs, notes);
     expired += count;
     if (count > 0) {
       log.snapshots.current = undefined;

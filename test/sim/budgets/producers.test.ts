@@ -5,6 +5,7 @@ import { ampleLimits, type BudgetTable, budgetTable } from '../../../broker/budg
 import { nameOfClient } from '../../../broker/budget/client-key.ts';
 import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
 import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
+import { foldPartitions } from '../../../client/admin/folds.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import type { RawClient } from '../../support/wire/raw-client.ts';
@@ -128,6 +129,61 @@ story(
     assert.equal(cluster.log(1).producers.evictedUpTo, -1);
   },
 );
+
+story('the retry of an evicted batch gets no sequence error after a later batch', [tiny], async (cluster) => {
+  await cluster.create(orders, [2, 1]);
+  await cluster.leakProducers(200);
+  assert.equal(await cluster.write(leaker, 0, 1), 200);
+  await cluster.restart(2);
+  // After a sequence error, the client would send the batch again in a new epoch.
+  assert.equal(await cluster.write(leaker, 0), noRoom);
+  assert.equal(await cluster.write(leaker, 0, 1), 200);
+  assert.equal(await cluster.write(leaker, 0, 2), 201);
+});
+
+story('a closed partition forwards no retry of an evicted producer', [], async (cluster) => {
+  const client = cluster.clientAt(other, 1);
+  await client.createTopic(orders, { replicas: [[1], [1]] });
+  const timestamp = cluster.machine(other).clock.wall();
+  const batch = batchOf([record('x', { timestamp })], { producerId: 7, producerEpoch: 0, baseSequence: 0 });
+  await client.append(orders, batch, 1);
+  assert.equal(cluster.log(1, orders, 1).producers.evictOldest(), 1);
+  await foldPartitions(cluster.client.cluster, { name: orders, count: 1, drainUntilMs: -1 });
+  await cluster.world.sleep(2_000);
+  assert.equal(errorName((await client.produce(orders, batch, { partition: 1 })).errorCode), noRoom);
+  assert.deepEqual(await cluster.values(1), []);
+});
+
+story('a transaction with its own epoch begins beside evicted producers', [], async (cluster) => {
+  await cluster.create(orders, [1]);
+  await cluster.leakIds(0);
+  const identity = await cluster.producer(other, 'billing').init();
+  await cluster.write(leaker, identity.producerId + 1);
+  assert.equal(cluster.log(1).producers.evictOldest(), 1);
+  const atLeader = new RawProducer(cluster.clientAt(other, 1), 'billing');
+  const timestamp = cluster.machine(other).clock.wall();
+  const written = { topic: orders, value: 'x', timestamp };
+  assert.equal(await atLeader.produce(identity, written, 11), noRoom);
+  assert.equal(await atLeader.produce(identity, written), 'NONE');
+});
+
+story('a quiet producer of transactions does not expire early', [tiny], async (cluster) => {
+  await cluster.create(orders, [1]);
+  await cluster.leakIds(0);
+  const producer = cluster.producer(other, 'billing');
+  const identity = await producer.init();
+  await producer.add(identity, { [orders]: [0] });
+  await producer.end(identity, false, 3);
+  for (let id = 0; id < 200; id++) await cluster.write(leaker, 1_000_000 + id);
+  await cluster.world.sleep(minuteMs + 5_000);
+  await cluster.switchOff(10 * minuteMs);
+  await cluster.world.sleep(minuteMs + 10_000);
+  const left = cluster.log(1).producers.active();
+  assert.deepEqual(
+    left.map(({ producerId }) => producerId),
+    [identity.producerId],
+  );
+});
 
 story('a broker starts with a snapshot that exceeds its budget', [], async (cluster) => {
   await cluster.create(orders, [1]);

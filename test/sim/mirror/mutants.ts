@@ -98,8 +98,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'the reset marker keeps the producers of the source',
     file: 'broker/core/partition/producer-state.ts',
-    find: 'for (const { producerId } of ended) this.#set(producerId, undefined);',
-    replace: '',
+    find: 'if (entry.currentTxnFirstOffset >= 0) this.#entries.set(entry);',
+    replace: 'this.#entries.set(entry);',
     expects: /\+ +'7@0'/,
     words: ['log/reset', 'forgets the copied producers'],
   },

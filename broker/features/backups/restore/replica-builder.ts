@@ -176,9 +176,11 @@ export class ReplicaBuilder {
   /** A transaction in an object keeps the outcome that it had. One that is open in the point files is aborted. */
   #endTransactions(stored: StoredPartition, { epochs, lostMarkers }: SavedLog): void {
     const { log } = stored;
-    const aborts = [...log.producers.entries()]
+    const aborts = log.producers
+      .entries()
       .filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0)
-      .map(({ producerId, producerEpoch }) => ({ producerId, producerEpoch, isCommit: false }));
+      .map(({ producerId, producerEpoch }) => ({ producerId, producerEpoch, isCommit: false }))
+      .toArray();
     const place = { offset: log.logEndOffset, leaderEpoch: epochs.at(-1)!.epoch, timeMs: this.#timeMs };
     for (const batch of markerBatches([...lostMarkers, ...aborts], place, this.#run.ports.crc32c))
       this.#append(stored, batch);

@@ -130,7 +130,10 @@ export class PartitionFill {
   #abortTransactions(): void {
     const { leader } = this.#task;
     const { clock, crc32c } = this.#context.bucket.ports;
-    const open = [...leader.stored.log.producers.entries()].filter((one) => one.currentTxnFirstOffset >= 0);
+    const open = leader.stored.log.producers
+      .entries()
+      .filter((one) => one.currentTxnFirstOffset >= 0)
+      .toArray();
     for (const { producerId, producerEpoch, coordinatorEpoch } of open) {
       const marker = { kind: 'abort', producerId, producerEpoch, coordinatorEpoch } as const;
       const batch = encodeMarker(marker, Math.floor(clock.wall()), crc32c);

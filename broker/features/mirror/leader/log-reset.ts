@@ -67,7 +67,10 @@ function appendReset(writer: ResetWriter, leader: RuledLeader): LogReset {
     });
   }
   // The count includes the markers of an earlier leader, whose reset marker has not reached this replica.
-  const aborts = [...producers.entries()].filter((one) => one.coordinatorEpoch === abortingCoordinatorEpoch);
+  const aborts = producers
+    .entries()
+    .filter((one) => one.coordinatorEpoch === abortingCoordinatorEpoch)
+    .toArray();
   append(resetMarker(aborts.length, leaderEpoch));
   writer.scheduleFlush();
   assert(producers.transactions.firstOpen === undefined, 'no transaction is open after a reset');

@@ -35,7 +35,7 @@ export interface TransactionVerifier {
 export type VerifiedBatches = ReadonlyMap<ProduceRequestPartitionData, Verification | ErrorCode>;
 
 /** From this version on, the coordinator adds partitions at the first batch. */
-const implicitAddVersion = 12;
+export const implicitAddVersion = 12;
 /** From this version on, producers know TRANSACTION_ABORTABLE. */
 const abortableVersion = 11;
 

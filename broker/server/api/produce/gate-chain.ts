@@ -22,9 +22,10 @@ import type { AppendGate, RequestGate, RunningProduce } from './append-gate.ts';
  *
  * - `content`: are the records acceptable? It is first, because a redirected batch does not reach later gates.
  * - `cluster`: does this cluster take writes to the topic?
+ * - `producer`: can the log tell whether the batch is a retry?
  * - `partition`: which log of the topic takes the batch?
  */
-const gateStages = ['content', 'cluster', 'partition'] as const;
+const gateStages = ['content', 'cluster', 'producer', 'partition'] as const;
 
 export type GateStage = (typeof gateStages)[number];
 

@@ -26,8 +26,6 @@ import { sequenceOf } from './refused-batches.ts';
 const producerBytes = 105;
 
 const noRoom = 'the broker has no memory for more producers of this client; it should reuse its producers';
-const mayBeRetry =
-  'the broker has evicted producers for lack of memory, and cannot tell if this batch is a retry';
 
 interface ProducingConnection {
   readonly client: ClientKey;
@@ -74,13 +72,10 @@ export class NewProducerGate implements ChainedGate {
     data: ProduceRequestPartitionData,
   ): ProduceResponsePartitionResponse | undefined {
     const records = recordsOf(data);
-    const sequence = sequenceOf(records);
-    if (sequence < 0) return undefined;
-    const producerId = batchProducerId(records, 0);
-    const mayBeEvicted = producerId <= leader.stored.log.producers.evictedUpTo;
     // A producer with a later sequence is not new, also if its state has expired.
-    if ((sequence > 0 && !mayBeEvicted) || leader.producer(producerId) !== undefined) return undefined;
-    if (mayBeEvicted) return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, mayBeRetry);
+    if (sequenceOf(records) !== 0) return undefined;
+    const producerId = batchProducerId(records, 0);
+    if (leader.producer(producerId) !== undefined) return undefined;
     const connection = this.#connectionOf(produce.context);
     const { client } = connection;
     const hasGotIn = connection.producerId === producerId;
