@@ -1,5 +1,6 @@
 /** Applications that make a new producer for each record, or a new transactional id for each job. */
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
 import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
@@ -16,13 +17,15 @@ import { produceOf } from '../wire/requests.ts';
 import type { Accident, LimitedCluster, Outcome } from './accident.ts';
 
 const leak = { clientId: 'leaking-application' };
-const retriedErrors = new Set([
-  'NOT_ENOUGH_REPLICAS',
+const refusals = new Set(['NOT_ENOUGH_REPLICAS', 'COORDINATOR_LOAD_IN_PROGRESS']);
+/** These are no attempts, because no budget has seen them. */
+const wrongLeaderErrors = new Set([
+  'UNKNOWN_TOPIC_OR_PARTITION',
   'NOT_LEADER_OR_FOLLOWER',
-  'COORDINATOR_LOAD_IN_PROGRESS',
   'COORDINATOR_NOT_AVAILABLE',
   'NOT_COORDINATOR',
 ]);
+const searchesMax = 100;
 
 /** One request to the leader of these partitions. Resolves to the error code of each attempt in it. */
 type LeakStep = (connection: WireConnection, partitions: readonly number[]) => Promise<readonly number[]>;
@@ -30,33 +33,40 @@ type LeakStep = (connection: WireConnection, partitions: readonly number[]) => P
 interface LeakPlan {
   readonly topic: string;
   readonly count: number;
-  readonly connectionsPerBroker: number;
+  readonly connections: number;
   /** The requests that a connection sends at once. */
   readonly pipelined: number;
 }
 
+/** Each connection has its own part of the attempts. Otherwise the quick refusals of one broker would use them up. */
 async function repeatAtLeaders(cluster: LimitedCluster, plan: LeakPlan, step: LeakStep): Promise<Outcome> {
-  const { partitions } = await cluster.client.routeWhenReady(plan.topic);
-  let attempts = 0;
+  const firstRoute = await cluster.client.routeWhenReady(plan.topic);
   let served = 0;
-  const repeat = async (bootstrap: string, led: readonly number[]): Promise<void> => {
-    const connection = await WireConnection.connect(bootstrap);
-    while (attempts < plan.count && led.length > 0) {
-      const steps = Array.from({ length: plan.pipelined }, () => step(connection, led));
-      for (const code of (await Promise.all(steps)).flat()) {
-        attempts++;
-        if (code === 0) served++;
-        else assert.ok(retriedErrors.has(errorName(code)), errorName(code));
+  const repeat = async (index: number): Promise<void> => {
+    let { partitions } = firstRoute;
+    let left = plan.count / plan.connections;
+    for (let searches = 0; searches < searchesMax; searches++) {
+      const { leaderId } = partitions[index % partitions.length]!;
+      const led = partitions.filter((one) => one.leaderId === leaderId).map(({ partition }) => partition);
+      const connection = await WireConnection.connect(cluster.brokers[leaderId - 1]!.peer.bootstrap);
+      let isLeader = true;
+      while (left > 0 && isLeader) {
+        const steps = Array.from({ length: plan.pipelined }, () => step(connection, led));
+        const names = (await Promise.all(steps)).flat().map((code) => errorName(code));
+        const attempts = names.filter((name) => !wrongLeaderErrors.has(name));
+        for (const name of attempts) assert.ok(name === 'NONE' || refusals.has(name), name);
+        served += attempts.filter((name) => name === 'NONE').length;
+        left -= attempts.length;
+        isLeader = attempts.length === names.length;
       }
+      await connection.close();
+      if (left <= 0) return;
+      await sleep(500);
+      ({ partitions } = await cluster.client.routeWhenReady(plan.topic));
     }
-    await connection.close();
+    assert.fail(`${plan.topic} has no stable leaders`);
   };
-  await Promise.all(
-    cluster.brokers.flatMap(({ id, peer }) => {
-      const led = partitions.filter(({ leaderId }) => leaderId === id).map(({ partition }) => partition);
-      return Array.from({ length: plan.connectionsPerBroker }, () => repeat(peer.bootstrap, led));
-    }),
-  );
+  await Promise.all(Array.from({ length: plan.connections }, (_, index) => repeat(index)));
   return { served, end: () => undefined };
 }
 
@@ -69,7 +79,7 @@ export const leakedProducers: Accident = async (cluster, count, onBegin) => {
   let nextId = 1_000_000;
   return repeatAtLeaders(
     cluster,
-    { topic, count, connectionsPerBroker: 16, pipelined: 8 },
+    { topic, count, connections: 48, pipelined: 8 },
     async (connection, led) => {
       const batches = led.map((index) => ({
         index,
@@ -95,7 +105,7 @@ export const leakedIdsOfLength =
     const newName = (): string => `-job-${next++}`.padStart(nameLength, 'x');
     return repeatAtLeaders(
       cluster,
-      { topic, count, connectionsPerBroker: 150, pipelined: 1 },
+      { topic, count, connections: Math.min(450, Math.ceil(count / 50)), pipelined: 1 },
       async (connection, led) => {
         let transactionalId = newName();
         while (!led.includes(coordinatorPartition(transactionalId, length))) transactionalId = newName();
