@@ -86,7 +86,7 @@ test('topics beyond their budget leave room for clients', () => {
   assert.ok(Math.min(groups.limit, connections.limit) > 40 * mib);
 });
 
-// Each restart loses the owners, so the leaks take more of the rest.
+// Each restart loses the owners, so the leaks take more of the rest. `stored-memory.test.ts` has ten starts for groups.
 for (const { count, starts } of [
   { count: 100, starts: 2 },
   { count: 1, starts: 10 },

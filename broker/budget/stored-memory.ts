@@ -67,7 +67,10 @@ export class StoredMemory {
     const { limit, room } = budget;
     const overdraft = this.#overdraftBytes + bytes - room;
     const overdraftMax = this.#bytes + bytes > this.#loadedBytesMax() ? 0 : limit * overdraftShare;
-    if (budget.heldBy(client) <= limit * smallClientShare && overdraft <= overdraftMax) return 'go';
+    // The amount of a small client shrinks with the free share of the overdraft, and faster for new keys. So many leaks leave some room.
+    const free = overdraft <= 0 ? 1 : 1 - overdraft / overdraftMax;
+    const smallBytes = limit * smallClientShare * (keyBytes === Infinity ? free * free : free);
+    if (free >= 0 && budget.heldBy(client) <= smallBytes) return 'go';
     // A healthy application may have the same address and client id as one that leaks.
     if (keyBytes <= limit * smallKeyShare && overdraft <= overdraftMax / 2) return 'go';
     return budget.admit(bytes, client);
