@@ -40,16 +40,21 @@ export const loginLimits: LoginLimits = {
 };
 
 /** Limits of the budget of connections. */
-export const connectionBudgetLimits: Readonly<
-  Record<'plainBytes' | 'tlsBytes' | 'namedIdleMs' | 'unnamedIdleMs', number>
-> = {
+export interface ConnectionBudgetLimits {
   /** The memory that a connection without TLS counts for. */
-  plainBytes: 8 * kib,
+  readonly plainBytes: number;
   /** The memory that a connection with TLS counts for. */
-  tlsBytes: 60 * kib,
+  readonly tlsBytes: number;
   /** While the budget is full, the largest client loses connections that were idle for this time. */
-  namedIdleMs: 10_000,
+  readonly namedIdleMs: number;
   /** The same for connections that have sent no request after their login. */
+  readonly unnamedIdleMs: number;
+}
+
+export const connectionBudgetLimits: ConnectionBudgetLimits = {
+  plainBytes: 8 * kib,
+  tlsBytes: 60 * kib,
+  namedIdleMs: 10_000,
   unnamedIdleMs: 1_000,
 };
 

@@ -9,7 +9,10 @@ const fileLimits = [1024, 65_536];
 
 /** The contents of each budget, and the effect when it is short. */
 const meanings: Readonly<Record<Exclude<BudgetKind, 'descriptors'>, readonly [string, string]>> = {
-  connections: ['Open connections', 'The largest client loses idle connections, or else its new ones'],
+  connections: [
+    'Open connections, which count [much more with TLS](#the-budget-of-connections)',
+    'The largest client loses idle connections, or else its new ones',
+  ],
   requests: ['Unfinished requests', 'Requests wait'],
   responses: ['Unsent responses', 'Fetches return less. Readers that have stopped are closed'],
   fetchSessions: ['Fetch sessions', 'Consumers fetch without a session'],
@@ -18,9 +21,12 @@ const meanings: Readonly<Record<Exclude<BudgetKind, 'descriptors'>, readonly [st
     'New producers get NOT_ENOUGH_REPLICAS. Idle ones expire early',
   ],
   transactions: ['Transactional ids', 'New ids get COORDINATOR_LOAD_IN_PROGRESS. Unused ones expire early'],
-  groups: ['Groups, members and offsets', 'New ones are refused'],
-  shares: ['Sessions and state of share groups', 'New ones are refused'],
-  schemas: ['The schema registry', 'New schemas are refused'],
+  groups: [
+    'Groups, members and offsets. An idle group with one offset counts 0.9 kB, and up to twice that in a cluster',
+    'New ones get COORDINATOR_LOAD_IN_PROGRESS. Groups without members get no new reports of lost records',
+  ],
+  shares: ['Sessions and state of share groups', 'New sessions get SHARE_SESSION_LIMIT_REACHED'],
+  schemas: ['The schema registry', 'New schemas get HTTP status 500'],
   topics: [
     'Topics, with about 4 KiB each and 5.5 KiB for each replica',
     'Topics are not created automatically: UNKNOWN_TOPIC_OR_PARTITION',

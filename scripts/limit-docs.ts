@@ -49,12 +49,13 @@ function body(): string {
       const shown = mine.map((name) => valueText(name, values[name] as number));
       return [[mine.map(code).join(', '), shown.join(', '), comment]];
     });
+    if (rows.length === 0) throw new Error(`no limit was found for the section "${title}"`);
     return `## ${title}\n\n${table(['Name', 'Value', 'Meaning'], rows)}\n`;
   };
   return [
     budgetSections(),
     section('Limits of connections', { ...connectionLimits }),
-    section('The budget of connections', limits.connectionBudgetLimits),
+    section('The budget of connections', { ...limits.connectionBudgetLimits }),
     section('Limits of logins', { ...limits.loginLimits }),
     section('Limits of storage', { ...limits.storageLimits }),
     section('Limits of tiered topics', { ...limits.bucketLimits }),
