@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { SimClock } from '../../../test/sim/world/sim-clock.ts';
 import { SimTimers } from '../../../test/sim/world/sim-timers.ts';
 import { offset } from '../../../common/base/brand.ts';
+import { Tasks } from '../../../common/flow/tasks.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { AckWaiter } from '../replication/ack-queue.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
@@ -21,6 +22,7 @@ function fixture(
   readonly given: string[];
 } {
   const timers = new SimTimers();
+  const clock = new SimClock(timers);
   const waiters: AckWaiter[] = [];
   const given: string[] = [];
   const partition = {
@@ -29,8 +31,8 @@ function fixture(
   };
   const held = new HeldAnswers({
     partition: partition as unknown as PartitionLeader,
-    clock: new SimClock(timers),
-    timers,
+    clock,
+    nodeTasks: new Tasks({ clock, timers }, 'node'),
     commitTimeoutMs: 5_000,
     onCommitted: () => undefined,
     onRefused,

@@ -259,7 +259,11 @@ test("a check uses TLS and a token, and sends the broker's own token to no other
   const check = `check recovered --admin https://${broker.admin} --command-config ${trust}`;
   assert.match(await output(`check ready --admin ${broker.admin}`), /^broker +ok$/m);
   for (const file of [tokens, await fileWith('token', `${token}\n`)])
-    assert.deepEqual(await json(`${check} --token-file ${file}`), { recovered: true, problems: [] });
+    assert.deepEqual(await json(`${check} --token-file ${file}`), {
+      recovered: true,
+      problems: [],
+      brokerProblems: [],
+    });
   const metrics = `check metrics --admin https://${broker.admin} --command-config ${trust} --token-file ${tokens}`;
   assert.match(await output(`${metrics} nope caudal_disk_state`), /^caudal_disk_state/);
   await fails(`${metrics} nope`, 1, /no metric matches nope/);
