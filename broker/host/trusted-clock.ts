@@ -110,6 +110,11 @@ export class TrustedClock implements Clock {
     };
   }
 
+  /** Undefined unless this process runs by a time that has had a majority. */
+  get agreedBase(): number | undefined {
+    return this.#outcome === 'agreed' ? (this.#other?.latest ?? this.#machineBase) : undefined;
+  }
+
   /** True if the last reading has found a second time. */
   get isContradicted(): boolean {
     return this.#other !== undefined;
@@ -172,9 +177,8 @@ export class TrustedClock implements Clock {
 
   /** A time that once had a majority stays valid during a dispute, unless all clocks have left it. */
   #hasAgreedTimeWithin({ earliest, latest }: ClockBases): boolean {
-    const base = this.#other?.latest ?? this.#machineBase;
-    const isWithin = base >= earliest - clockToleranceMs && base <= latest + clockToleranceMs;
-    return this.#outcome === 'agreed' && isWithin;
+    const base = this.agreedBase;
+    return base !== undefined && base >= earliest - clockToleranceMs && base <= latest + clockToleranceMs;
   }
 
   /** Each answer has another delay, which must not move the time. */

@@ -46,12 +46,13 @@ export class ClockComparison {
   #wrong = new Map<BrokerId, { readonly aheadMs: number; readonly sinceMs: number }>();
   #tooFewSinceMs: number | undefined;
   /** The last time of a majority, minus the monotonic clock. */
-  #agreedBase = Infinity;
+  #agreedBase: number;
 
   /** Each running broker reports within `freshMs`. */
-  constructor(self: BrokerId, freshMs: number) {
+  constructor(self: BrokerId, freshMs: number, agreedBase: number = Infinity) {
     this.#self = self;
     this.#freshMs = freshMs;
+    this.#agreedBase = agreedBase;
   }
 
   hear(heartbeat: ClockHeartbeat, atMs: number): void {

@@ -83,8 +83,9 @@ export class ClockExchange {
 
   /** This node has become the active controller. */
   begin(): void {
+    const { brokerId: self, sessionTimeoutMs, clock } = this.#options;
     this.#hasHeardPeer = false;
-    this.#comparison = new ClockComparison(this.#options.brokerId, this.#options.sessionTimeoutMs);
+    this.#comparison = new ClockComparison(self, sessionTimeoutMs, clock.agreedBase);
   }
 
   /** Call it when a heartbeat with the current epoch of its broker arrives. */
