@@ -91,7 +91,7 @@ export const leakedProducers: Accident = async (cluster, count, onBegin) => {
   );
 };
 
-/** Long names fill the budget with fewer requests. */
+/** Long names fill the budget with fewer requests. Above 16,383 characters, V8 hashes only their length. */
 export const leakedIdsOfLength =
   (nameLength: number): Accident =>
   async (cluster, count, onBegin) => {
