@@ -62,7 +62,7 @@ class Fixture {
       lagMaxMs: () => this.lagMaxMs,
     });
     const lateFollowers = new LateFollowers({
-      diskPendingMs: () => 0,
+      ownDisk: () => undefined,
       isPartlyDemoted: () => false,
       ports: { clock, logger: silentLogger },
       tasks: new Tasks({ clock, timers: this.timers }, 'test'),

@@ -8,6 +8,7 @@ import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
+import type { DiskReport } from '../../core/health/health-report.ts';
 import type { BrokersImage } from '../../core/metadata/brokers.ts';
 import { DroppedFollowers } from '../../core/partition/dropped-followers.ts';
 import type { FollowerProgress } from '../../core/partition/follower-progress.ts';
@@ -21,12 +22,13 @@ export interface LateFollowersOptions {
   readonly tasks: Tasks;
   readonly brokers: () => BrokersImage;
   readonly config: () => LateFollowersConfig;
-  /** The age of the oldest unfinished write of this broker. */
-  readonly diskPendingMs: () => number;
+  readonly ownDisk: () => DiskReport | undefined;
   readonly isPartlyDemoted: (id: BrokerId) => boolean;
 }
 
 const heldMsMin = 2_000;
+/** A checkpoint or a new file costs a follower several syncs in a row. */
+const heldSyncsMin = 20;
 const lateDiskMs = 200;
 const warningPeriodMs = 30_000;
 
@@ -44,9 +46,10 @@ export class LateFollowers implements FollowerWatch {
     this.#loop = options.tasks.repeat(Infinity, () => this.#checkAll());
   }
 
-  /** A longer session timeout says that longer pauses are normal in this cluster. */
+  /** A longer session timeout, or a slow disk of the leader, says that longer pauses are normal in this cluster. */
   get #heldMsMax(): number {
-    return Math.max(heldMsMin, this.#options.config().brokerSessionTimeoutMs / 2);
+    const { config, ownDisk } = this.#options;
+    return Math.max(heldMsMin, config().brokerSessionTimeoutMs / 2, heldSyncsMin * (ownDisk()?.syncMs ?? 0));
   }
 
   onWaitingWrite(leader: PartitionLeader): void {
@@ -80,7 +83,7 @@ export class LateFollowers implements FollowerWatch {
     const { ports, config } = this.#options;
     if (!config().caudalHealthEnable) this.#watched.clear();
     // The stall may be shared, and a follower has only met it first. So this time does not count.
-    if (this.#options.diskPendingMs() >= lateDiskMs) return heldCheckMs;
+    if ((this.#options.ownDisk()?.pendingMs ?? 0) >= lateDiskMs) return heldCheckMs;
     const now = ports.clock.monotonic();
     this.#endOldDrops(now);
     const limits = { now, heldMsMax: this.#heldMsMax, dropped: this.#dropped };

@@ -92,13 +92,12 @@ export class Replication implements ReplicationPeers {
     });
     const lagMaxMs = (): number => config().replicaLagTimeMaxMs;
     this.proposals = new IsrProposer({ ports, tasks, controller, brokerId, brokerEpoch, lagMaxMs });
-    const diskPendingMs = (): number => options.health.disk?.report().pendingMs ?? 0;
     this.lateFollowers = new LateFollowers({
       ports,
       tasks,
       brokers: this.brokers,
       config,
-      diskPendingMs,
+      ownDisk: () => options.health.disk?.report(),
       isPartlyDemoted: (id) => options.health.isPartlyDemoted(id),
     });
     options.metadata.subscribe(() => this.lateFollowers.onMetadata());

@@ -10,7 +10,12 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CaudalPeer } from '../../support/caudal.ts';
 import { adopt } from '../../support/process.ts';
-import { brokerIds, SickCluster, skipWithoutSickMachines } from '../../support/sickness/sick-cluster.ts';
+import {
+  brokerIds,
+  SickCluster,
+  skipWithoutSickMachines,
+  steadyLoad,
+} from '../../support/sickness/sick-cluster.ts';
 import { TimedWriter } from '../../support/sickness/timed-writer.ts';
 import { problemsOf } from './problems.ts';
 
@@ -81,7 +86,8 @@ test('no broker is demoted, and nothing flaps', {
   skip: await skipWithoutSickMachines(),
   timeout: lengthMs + 1_800_000,
 }, async (t) => {
-  const cluster = await SickCluster.start();
+  // With more unanswered records, librdkafka would use a whole core while it waits.
+  const cluster = await SickCluster.start({ load: { ...steadyLoad, recordsPerSecond: 10 } });
   t.after(() => cluster.remove());
   await cluster.createTopic(hotLoad, brokerIds.length, hotConfigs);
   const watch = new Watch(cluster);

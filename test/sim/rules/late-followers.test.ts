@@ -86,3 +86,18 @@ scenario(
     assert.deepEqual(await cluster.values(3), ['one']);
   },
 );
+
+scenario('while all disks are slow, a follower may be a few syncs behind the others', async (actors) => {
+  const { cluster, client } = actors;
+  const history = await ledByTwo(actors);
+  const writer = new SteadyWriter(cluster, client);
+  for (const id of [1, 2, 3]) cluster.machine(id).device.flushMs = 300;
+  await cluster.world.sleep(3_000);
+  cluster.cut(3, 2);
+  await cluster.world.sleep(4_000);
+  cluster.heal();
+  await cluster.world.sleep(3_000);
+  assert.deepEqual(history, ['1,2,3']);
+  for (const id of [1, 2, 3]) cluster.machine(id).device.cure();
+  await writer.assertComplete(8_000);
+});

@@ -38,6 +38,7 @@ export async function skipWithoutSickMachines(): Promise<string | false> {
 
 export interface SickClusterOptions {
   readonly kind?: PeerName;
+  readonly load?: WriterLoad;
   readonly settings?: Readonly<Record<string, string>>;
   readonly jvmFlags?: readonly string[];
   readonly program?: readonly string[];
@@ -61,7 +62,7 @@ export class SickCluster {
     }
   }
 
-  async #start({ kind = 'caudal', ...options }: SickClusterOptions): Promise<void> {
+  async #start({ kind = 'caudal', load = steadyLoad, ...options }: SickClusterOptions): Promise<void> {
     const owned = <Thing extends { remove(): Promise<void> }>(thing: Thing): Thing =>
       this.#started.adopt(thing, () => thing.remove());
     this.network = owned(await BrokerNetwork.create(brokerIds.length));
@@ -76,9 +77,9 @@ export class SickCluster {
     this.brokers = owned(await starting).brokers;
     // A process that waits for its disk cannot be killed.
     this.#started.defer(() => this.heal());
-    await this.createTopic(steadyLoad, brokerIds.length);
+    await this.createTopic(load, brokerIds.length);
     await this.untilWhole();
-    this.writer = await TimedWriter.start(this.bootstrap, steadyLoad);
+    this.writer = await TimedWriter.start(this.bootstrap, load);
     this.#started.defer(() => this.writer.kill());
     await this.writer.untilAllProgress();
   }
