@@ -1,7 +1,7 @@
 // Refuses a batch whose first attempt the log may have evicted. It comes before a fold redirects the batch, because the target knows
 // nothing of that eviction.
 
-import type { ProducerState } from '../../../core/partition/producer-state.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import { producerBatchOf } from '../../../host/replication/append/append-path.ts';
 import { implicitAddVersion } from '../../../host/replication/append/transactional-batches.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -12,7 +12,8 @@ import { sequenceOf } from './refused-batches.ts';
 const mayBeRetry =
   'the broker has evicted producers for lack of memory, and cannot tell if this batch is a retry';
 
-function mayBeEvicted(producers: ProducerState, records: Uint8Array, apiVersion: number): boolean {
+function mayBeEvicted(leader: PartitionLeader, records: Uint8Array, apiVersion: number): boolean {
+  const { producers } = leader.stored.log;
   const batch = producerBatchOf(records);
   if (batch.producerId > producers.evictedUpTo) return false;
   // An open transaction is never evicted, and the coordinator refuses the epoch of one that has ended.
@@ -32,7 +33,7 @@ export const evictedProducerGate: ChainedGate = {
   intercept(produce, topic, leader, data) {
     const { producers } = leader.stored.log;
     if (producers.evictedUpTo < 0 || sequenceOf(recordsOf(data)) < 0) return undefined;
-    if (!mayBeEvicted(producers, recordsOf(data), produce.context.apiVersion)) return undefined;
+    if (!mayBeEvicted(leader, recordsOf(data), produce.context.apiVersion)) return undefined;
     return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, mayBeRetry);
   },
 };
