@@ -18,6 +18,8 @@ import { GroupStatuses } from '../observe/group-status.ts';
 import { Health } from '../observe/health.ts';
 import { MeasuredCompression } from '../observe/measured-compression.ts';
 import { MeasuredDisk } from '../observe/measured-disk.ts';
+import { ownSickness, sicknessCheck } from '../observe/broker-problems.ts';
+import { ClusterSafety } from '../observe/safety.ts';
 import { TrafficMetrics } from '../observe/traffic-metrics.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { processMetrics } from '../../common/telemetry/process-metric-table.ts';
@@ -135,7 +137,6 @@ export class BrokerProcess {
     if (quorum === undefined) return [];
     const { quorumCheck } = await import('../observe/quorum-check.ts');
     const { catchUpCheck } = await import('../observe/catch-up-check.ts');
-    const { ownSickness, sicknessCheck } = await import('../observe/broker-problems.ts');
     const here = brokerId(broker.storage.identity.nodeId);
     return [
       () => quorumCheck(quorum.node),
@@ -195,7 +196,6 @@ export class BrokerProcess {
   }
 
   async #safety(): Promise<SafetyView | undefined> {
-    const { ClusterSafety } = await import('../observe/safety.ts');
     return this.#isFormed ? new ClusterSafety(this.#broker!) : undefined;
   }
 

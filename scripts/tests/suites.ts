@@ -43,7 +43,7 @@ export const weights: readonly (readonly [Weight, readonly string[]])[] = [
     'heavy',
     [
       'test/clients/cluster/**/!(features|kafka-cluster).test.ts',
-      'test/clients/sickness/*.test.ts',
+      'test/clients/{sickness,accidents}/*.test.ts',
       'test/clients/mirror/{move,failover,forward}.test.ts',
       'test/clients/{mirror,ecosystem/flink}/*.long.test.ts',
       'test/clients/conformance/{matrix,cluster-matrix}.test.ts',
