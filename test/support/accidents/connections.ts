@@ -1,8 +1,6 @@
 /** An application that leaks connections, and a fleet that logs in at once. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Connection } from '../../../client/connection.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
-import { processInParallel } from '../../../common/flow/parallel-work.ts';
 import { systemClientPorts } from '../../../common/os/client-ports.ts';
 import { secureNetwork } from '../../../common/peer/secure-network.ts';
 import type { Cryptography } from '../../../common/port/cryptography.ts';
@@ -10,10 +8,8 @@ import { metadataApi, metadataRequest } from '../../../common/protocol/generated
 import { pemSettings } from '../certificates.ts';
 import { patienceMs } from '../patience.ts';
 import { passwordLogin } from '../sasl.ts';
-import { type Accident, type LimitedCluster, scramUser } from './accident.ts';
+import { type Accident, type LimitedBroker, type LimitedCluster, scramUser } from './accident.ts';
 
-/** A login costs this process more than the broker. With all in one turn, it would miss the timeouts itself. */
-const connectsPerTurn = 15;
 const protocols = { plain: 'PLAINTEXT', tls: 'SSL', login: 'SASL_SSL' } as const;
 type ListenerKind = keyof typeof protocols;
 
@@ -34,20 +30,35 @@ async function portsOf(
   return { ...ports, network: await secureNetwork({ ...ports, cryptography }, security) };
 }
 
-/** Each connection has a new client id, and asks for metadata once. The brokers take turns. */
+/** Calls `connect` so many times for each broker. */
+type ConnectOrder = (
+  brokers: readonly LimitedBroker[],
+  times: number,
+  connect: (broker: LimitedBroker) => Promise<void>,
+) => Promise<void>;
+
+const oneByOne: ConnectOrder = async (brokers, times, connect) => {
+  for (let round = 0; round < times; round++) await Promise.all(brokers.map(connect));
+};
+
+/** A login costs this process about 4 ms. With 3,000 at once, it would miss the brokers' timeout of 10 s itself. */
+const atOnceForEachBroker: ConnectOrder = async (brokers, times, connect) => {
+  for (const broker of brokers) await Promise.all(Array.from({ length: times }, () => connect(broker)));
+};
+
+/** Each connection has a new client id, and asks for metadata once. */
 const connecting =
-  (kind: ListenerKind, inFlightMax: number): Accident =>
+  (kind: ListenerKind, order: ConnectOrder): Accident =>
   async (cluster, count, onBegin) => {
     const ports = await portsOf(cluster, kind);
     const open: Connection[] = [];
     let served = 0;
-    let turn = Promise.resolve();
-    const connect = async (index: number): Promise<void> => {
-      if (index % connectsPerTurn === 0) turn = turn.then(() => nextTurn());
-      await turn;
-      const port = cluster.brokers[index % cluster.brokers.length]!.ports[kind];
+    let attempts = 0;
+    let failure: KafkaClientError | undefined;
+    const connect = async (broker: LimitedBroker): Promise<void> => {
+      const port = broker.ports[kind];
       const options = {
-        clientId: `producer-${index}`,
+        clientId: `producer-${attempts++}`,
         connectTimeoutMs: patienceMs,
         requestTimeoutMs: patienceMs,
       };
@@ -57,18 +68,19 @@ const connecting =
         await connection.request(metadataApi, metadataRequest({ topics: [] }));
         served++;
       } catch (error) {
-        // The first connection finds the budgets empty, so its failure is a mistake of the test.
-        if (!(error instanceof KafkaClientError) || index === 0) throw error;
+        if (!(error instanceof KafkaClientError)) throw error;
+        failure ??= error;
       }
     };
     onBegin?.();
-    await processInParallel([...Array(count).keys()], () => inFlightMax, connect);
+    await order(cluster.brokers, Math.ceil(count / cluster.brokers.length), connect);
+    if (served === 0) throw new Error('no connection was served', { cause: failure });
     const end = (): void => {
       for (const connection of open) connection.close();
     };
     return { served, end };
   };
 
-export const leakedConnections: Accident = connecting('plain', 3);
-export const leakedTlsConnections: Accident = connecting('tls', 3);
-export const loginStorm: Accident = connecting('login', 10_000);
+export const leakedConnections: Accident = connecting('plain', oneByOne);
+export const leakedTlsConnections: Accident = connecting('tls', oneByOne);
+export const loginStorm: Accident = connecting('login', atOnceForEachBroker);
