@@ -11,6 +11,7 @@ import { GateChain } from '../server/api/produce/gate-chain.ts';
 import { ProduceHandler, produceRoute } from '../server/api/produce/produce.ts';
 import type { SetConversionDependencies } from '../server/api/produce/set-conversion.ts';
 import { StrandedProducers } from '../server/api/produce/stranded-producers.ts';
+import { StuckProducers } from '../server/api/produce/stuck-producers.ts';
 import { whenBrokersAreActive } from '../server/api/topics/active-brokers.ts';
 import { metadataRoute } from '../server/api/topics/metadata.ts';
 import { adminDependencies } from './admin.ts';
@@ -24,6 +25,7 @@ export interface ProducePath {
   readonly handler: ProduceHandler;
   readonly appendPath: AppendPath;
   readonly stranded: StrandedProducers;
+  readonly stuck: StuckProducers;
 }
 
 /** The first old request waits for the code, as it would for the conversion thread. */
@@ -60,6 +62,7 @@ export function producePath(context: BrokerContext, { replicas, membership }: Pa
     requestBytesMax: limits.recompressedBytesMax,
   });
   const stranded = new StrandedProducers(brokerId, membership);
+  const stuck = new StuckProducers();
   const handler = new ProduceHandler({
     replicas,
     appendPath,
@@ -69,17 +72,18 @@ export function producePath(context: BrokerContext, { replicas, membership }: Pa
     deadlines,
     membership,
     stranded,
+    stuck,
     clock,
     timers,
     observer,
   });
-  return { handler, stranded, appendPath };
+  return { handler, stranded, stuck, appendPath };
 }
 
 export function producePart(
   context: BrokerContext,
   { partitionVerifier, clientImage }: PartitionsPart,
-  { handler, stranded }: ProducePath,
+  { handler, stranded, stuck }: ProducePath,
   parts: readonly Part[],
 ): Part {
   const { metadata, deadlines, ports } = context;
@@ -98,7 +102,9 @@ export function producePart(
       produceRoute(handler, new GateChain(gates, partitionVerifier)),
       whenBrokersAreActive(
         stranded.redirecting(
-          metadataRoute({ ...adminDependencies(context), clientImage, unreservedNames, topicMemory }),
+          stuck.freeing(
+            metadataRoute({ ...adminDependencies(context), clientImage, unreservedNames, topicMemory }),
+          ),
         ),
         {
           metadata,

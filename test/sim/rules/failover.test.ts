@@ -67,6 +67,31 @@ scenario(
   },
 );
 
+scenario(
+  'a producer that stays with a follower is told once that there is no leader, which frees librdkafka',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [2, 3, 1]);
+    const leaderAfter = async (writes: number, pauseMs: number): Promise<unknown> => {
+      for (let left = writes; left > 0; left--) {
+        await cluster.world.sleep(pauseMs);
+        assert.equal(await client.write(3, 'refused'), 'NOT_LEADER_OR_FOLLOWER');
+      }
+      const response = await client.metadata(3);
+      return response === 'no response' ? response : response.topics[0]!.partitions[0]!.leaderId;
+    };
+    await client.keepConnection(3);
+    assert.equal(await leaderAfter(6, 11_000), 2, 'after rare writes');
+    assert.equal(await leaderAfter(10, 1), 2, 'after the writes that were in flight');
+    assert.equal(await leaderAfter(6, 1_000), -1);
+    assert.equal(await leaderAfter(0, 0), 2);
+    assert.equal(
+      await leaderAfter(1, 100),
+      2,
+      'a client that writes before each question learns the leader too',
+    );
+  },
+);
+
 scenario('rule 2: a killed broker leaves the list of brokers once, and returns once', async ({ cluster }) => {
   await cluster.create(orders, 3);
   const lists = [1, 2].map((id) => cluster.history(id, activeBrokers));

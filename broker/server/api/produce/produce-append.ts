@@ -32,10 +32,12 @@ import { DelayedProduce, type DelayedProduceDependencies, partitionAnswer } from
 import type { PreparedRequest } from './prepared-request.ts';
 import { recordsOf, takesZstd, topicOf } from './produce-preparation.ts';
 import { behindRefused, type RefusedBatches, sequenceOf, topicIdVersion } from './refused-batches.ts';
+import type { StuckProducers } from './stuck-producers.ts';
 import type { Answer } from '../../handler.ts';
 
 export interface AppendDependencies extends DelayedProduceDependencies {
   readonly appendPath: AppendPath;
+  readonly stuck: Pick<StuckProducers, 'onRefused'>;
 }
 
 const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
@@ -132,6 +134,8 @@ export class ProduceAppend implements RunningProduce {
     if (!(partition instanceof PartitionLeader)) {
       const answer = partitionAnswer(data.index, partition.errorCode, partition.message);
       this.#delayed.nameLeader(answer, topic);
+      if (answer.errorCode === errorCode.NOT_LEADER_OR_FOLLOWER)
+        this.#dependencies.stuck.onRefused(this.context, topic.image, data.index);
       return this.#refused(topic, data, answer);
     }
     // Only coordinators write to internal topics.

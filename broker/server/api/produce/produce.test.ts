@@ -62,6 +62,7 @@ async function timedOut(timeoutMs: number, mayBeReplaced: boolean): Promise<Outc
     validator: { isCheckedInPlace: () => true },
     deadlines: new RequestDeadlines(clock, timers),
     membership: { mayBeReplaced },
+    stuck: { onRefused: () => undefined },
     stranded: { onRefused: () => undefined },
     clock,
     observer: { onAppended: () => undefined, onLost: (_: string, code: number) => lost.push(code) },
