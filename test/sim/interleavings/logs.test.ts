@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import { type Actors, assertPending, scenario, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 
-/** A durable write then takes three seconds at least. */
-const verySlow = 10_000;
+const slowFlushMs = 3_000;
 
 /** Broker 2 leads, broker 3 follows, and both have one record. The controller has no replica. */
 async function twoReplicas({ cluster, client }: Actors): Promise<void> {
@@ -18,10 +17,11 @@ async function appendWithoutSync({
   cluster,
   client,
 }: Actors): Promise<{ readonly response: Promise<unknown> }> {
-  cluster.machine(2).diskSlowness = verySlow;
+  const { device } = cluster.machine(2);
+  device.flushMs = slowFlushMs;
   const response = client.write(2, 'unsynced');
-  await cluster.until(() => cluster.log(2).writtenOffset === 2);
-  cluster.machine(2).diskSlowness = 1;
+  await cluster.until(() => cluster.log(2).writtenOffset === 2 && device.isBusy);
+  device.flushMs = 0;
   return { response };
 }
 
