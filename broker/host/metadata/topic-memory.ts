@@ -1,5 +1,5 @@
 // Charges an estimate of each topic's memory to the budget `topics`. A full budget stops only the automatic creation of topics. Those that
-// an administrator creates are limited by `max.broker.partitions`.
+// an administrator creates are limited by `max.broker.partitions` and by `topic-ceiling.ts`.
 
 import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
 import type { Budget, Holder } from '../../budget/budget.ts';
@@ -10,7 +10,7 @@ const topicBytes = 4096;
 const partitionBytes = 512;
 const replicaBytes = 5120;
 
-const bytesOf = (partitions: number, replicas: number): number =>
+export const bytesOfTopic = (partitions: number, replicas: number): number =>
   topicBytes + partitions * partitionBytes + replicas * replicaBytes;
 
 export class TopicMemory {
@@ -27,7 +27,7 @@ export class TopicMemory {
 
   /** Returns the names that the client may create. Pass them to `endCreation` later. */
   admit(names: readonly string[], partitions: number, client: ClientKey): readonly string[] {
-    const amount = bytesOf(partitions, partitions);
+    const amount = bytesOfTopic(partitions, partitions);
     const admitted = names.filter((name) => {
       if (this.#pending.has(name)) return true;
       if (this.#budget.admit(amount, client) === 'refuse') return false;
@@ -46,7 +46,7 @@ export class TopicMemory {
     const client = this.#release(this.#topics, id) ?? this.#release(this.#pending, name) ?? unknownClient;
     let replicas = 0;
     for (const partition of partitions) if (partition.replicas.includes(this.#brokerId)) replicas++;
-    const amount = bytesOf(partitions.length, replicas);
+    const amount = bytesOfTopic(partitions.length, replicas);
     this.#topics.set(id, { amount, client: this.#budget.charge(amount, client) });
   }
 

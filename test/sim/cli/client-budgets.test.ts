@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 import { ampleLimits, budgetTable } from '../../../broker/budget/budget-table.ts';
 import { budgetsText } from '../../../cli/client/budgets.ts';
-import { deleteTopics } from '../../../client/admin/admin.ts';
+import { createTopics, deleteTopics } from '../../../client/admin/admin.ts';
 import { describeBudgets } from '../../../client/admin/clients.ts';
 import { Connection } from '../../../client/connection.ts';
 import { zeroUuid } from '../../../common/base/uuid.ts';
@@ -50,5 +50,32 @@ test('a client that creates topics without end is refused and named, and another
     assert.equal(three.broker(2).budgets.topics.used, used);
     await deleteTopics(cluster, [...names.slice(0, 18), 'orders']);
     await three.until(() => three.broker(2).budgets.topics.used === 0);
+  }, 120_000);
+});
+
+test('CreateTopics is refused at half of the memory, but still reports the topics that exist', () => {
+  const three = new ClusterOfThree(1, ['caudal.topic.undelete.ms=0']);
+  const named = new Set<unknown>();
+  for (const machine of three.machines) {
+    machine.budgetTable = { ...budgetTable(), limits: { ...ampleLimits, memoryBytes: 40_000 } };
+    machine.logger = {
+      ...silentLogger,
+      warn: (_, fields) => void (fields?.['budget'] === 'topics' && named.add(fields['address'])),
+    };
+    machine.kill();
+  }
+  const create = async (...names: string[]): Promise<string> => {
+    const topics = names.map((name) => ({ name, partitions: 1, replicationFactor: 3, configs: new Map() }));
+    const results = await createTopics(three.client.cluster, topics);
+    return results.map(({ error }) => error?.message ?? 'created').join('\n');
+  };
+  return three.world.run(async () => {
+    await three.startAll();
+    assert.match(await create('a', 'b', 'c'), /^created\ncreated\n.*half of the memory/);
+    assert.match(await create('c'), /half of the memory/);
+    assert.match(await create('a', 'c'), /already exists.*\n.*half of the memory/);
+    assert.equal(named.size, 1);
+    await deleteTopics(three.client.cluster, ['a']);
+    assert.equal(await create('c'), 'created');
   }, 120_000);
 });
