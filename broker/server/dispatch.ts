@@ -26,6 +26,7 @@ import type { ConnectionInfo } from './request-context.ts';
 import { AbandonedError, type RequestSlicer } from './request-slicer.ts';
 import type { Steps } from '../../common/protocol/steps/steps.ts';
 import { readInSteps } from '../../common/protocol/steps/read-in-steps.ts';
+import { ListingQueue } from './listing-queue.ts';
 import type { StampCheck } from './lineage-refusal.ts';
 
 const nothing: Uint8Array = new Uint8Array(0);
@@ -67,6 +68,7 @@ export class Dispatcher {
   readonly #checkStamp: StampCheck | undefined;
   /** Without it, each request is decoded and handled at once. */
   readonly slicer: RequestSlicer | undefined;
+  readonly #listings: ListingQueue | undefined;
   /** Shared by all frames, since each frame is decoded completely before the next one. */
   readonly #reader = new Reader(nothing);
 
@@ -76,6 +78,7 @@ export class Dispatcher {
     this.#checkStamp = checkStamp;
     this.slicer = slicer;
     if (slicer === undefined) return;
+    this.#listings = new ListingQueue(slicer);
     this.#reader.delegateLists(elementsAtOnce, () => {
       throw new LargeFrameError(`more than ${elementsAtOnce} elements`);
     });
@@ -148,6 +151,9 @@ export class Dispatcher {
     if (apiVersion < route.minVersion || apiVersion > route.maxVersion)
       return this.#failure(request, errorCode.UNSUPPORTED_VERSION);
     try {
+      const subject = route.listingOf?.(request.body);
+      if (subject !== undefined && this.#listings !== undefined)
+        return this.#listings.handle(request, subject);
       return route.handle(request.body, request);
     } catch (error) {
       return this.fail(request, error);

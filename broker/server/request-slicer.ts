@@ -1,7 +1,7 @@
 // Runs the long work of large requests within the budget of each turn: their decoding, their handlers, and their encoding.
 //
 // Invariants:
-// - A small request never waits here, and never reads the budget.
+// - A small request never waits here, and never reads the budget. `listing-queue.ts` has the exception.
 // - The oldest request goes first. If all advanced together, a thousand clients that ask for all topics would have a thousand unfinished
 //   responses in memory.
 // - Work for a closed connection ends at its next slice, unless it is `neverAbandoned`. So steps must leave no state half changed,

@@ -62,6 +62,11 @@ export interface Route<Request, Response> extends RoutePolicy<Request, Response>
   isListed?(softwareName: string, softwareVersion: string): boolean;
   /** Tells if the client sends this request because it closes. A Fetch that waits before it on the connection is then answered at once. */
   isClosing?(request: Request): boolean;
+  /**
+   * Marks a request as a listing (`listing-queue.ts`), and names its subject, such as a group. The handler may then start later, so it must
+   * not read byte fields of the request.
+   */
+  listingOf?(request: Request): string | undefined;
 }
 
 export type AnyRoute = Route<object, object>;
@@ -74,7 +79,7 @@ type RouteParts<Request, Response> = RoutePolicy<Request, Response> &
   Partial<
     Pick<
       Route<Request, Response>,
-      'minVersion' | 'maxVersion' | 'overlaps' | 'repeats' | 'isListed' | 'isClosing'
+      'minVersion' | 'maxVersion' | 'overlaps' | 'repeats' | 'isListed' | 'isClosing' | 'listingOf'
     >
   >;
 

@@ -54,6 +54,7 @@ export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
     guard: (guards) => guards.describeConfigs,
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: () => 'configs',
     handle: (request, context) =>
       inSlices(context, describe(dependencies, request, context.apiVersion), resourcesAtOnce),
     failure(request, code): DescribeConfigsResponse {

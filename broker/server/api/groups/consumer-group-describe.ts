@@ -28,6 +28,7 @@ export function consumerGroupDescribeRoute({ groups: host, image }: GroupDepende
     guard: (guards) => guards.consumerGroupDescribe,
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: ({ groupIds }) => groupIds[0],
     async handle({ groupIds, includeAuthorizedOperations }, { access }) {
       const groups = await host.inTurns(groupIds, describe);
       return consumerGroupDescribeResponse({

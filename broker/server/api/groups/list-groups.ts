@@ -13,6 +13,7 @@ export function listGroupsRoute({ groups }: GroupDependencies): AnyRoute {
     guard: (guards) => guards.listGroups,
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: () => 'groups',
     async handle({ statesFilter, typesFilter }) {
       const answers = await groups.askAll('list', { statesFilter, typesFilter });
       return answers instanceof CoordinatorRefusal

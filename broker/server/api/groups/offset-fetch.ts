@@ -34,6 +34,7 @@ export function offsetFetchRoute(dependencies: GroupDependencies): AnyRoute {
     guard: (guards) => guards.offsetFetch(severalGroupsVersion, withoutOffset),
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: (request) => [request, ...request.groups].find(({ topics }) => topics === null)?.groupId,
     async handle(request, { apiVersion }) {
       const groups = await dependencies.groups.inTurns(groupsOf(request, apiVersion), (group) =>
         fetchGroup(dependencies, group, { apiVersion, requireStable: request.requireStable }),

@@ -73,6 +73,7 @@ export function describeLogDirsRoute(dependencies: DescribeLogDirsDependencies):
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: () => 'logs',
     handle: (request, context) => inSlices(context, describe(dependencies, request)),
     failure: (_, code) => describeLogDirsResponse({ errorCode: code }),
   });

@@ -73,6 +73,7 @@ export function describeProducersRoute(replicas: ReplicaManager): AnyRoute {
     guard: (guards) => guards.describeProducers,
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: () => 'producers',
     handle: (request, context) => {
       const room = { producers: listedProducersMax };
       return inSlices(

@@ -20,6 +20,7 @@ export function describeAclsRoute({ metadata }: Pick<AdminDependencies, 'metadat
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: () => 'rules',
     handle(filter, { access }) {
       if (access === undefined)
         return describeAclsResponse({ errorCode: errorCode.SECURITY_DISABLED, errorMessage: noAuthorizer });

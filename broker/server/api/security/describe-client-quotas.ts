@@ -31,6 +31,7 @@ export function describeClientQuotasRoute({ metadata }: Pick<AdminDependencies, 
     guard: (guards) => guards.onCluster('DescribeConfigs'),
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: () => 'quotas',
     handle(request) {
       const error = filterError(request);
       if (error !== undefined) return describeClientQuotasResponse({ ...error, entries: null });

@@ -16,6 +16,7 @@ export function listTransactionsRoute({
     guard: (guards) => guards.listTransactions,
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: () => 'transactions',
     handle: async (request) => (await transactions.coordinator()).list(request),
     failure: (_request, code) => listTransactionsResponse({ errorCode: code }),
   });

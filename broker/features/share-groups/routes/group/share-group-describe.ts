@@ -26,6 +26,7 @@ export function shareGroupDescribeRoute({ groups: host, image }: ShareGroupDepen
     guard: (guards) => shareGroupDescribeGuard(guards, failed),
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: ({ groupIds }) => groupIds[0],
     async handle({ groupIds, includeAuthorizedOperations }, { access }) {
       const groups = await host.inTurns(groupIds, describe);
       return shareGroupDescribeResponse({
