@@ -77,14 +77,14 @@ async function withSickness(cluster: SickCluster, plan: SicknessPlan, id: number
   const other = world.prng.pick(cluster.ids.filter((one) => event !== undefined || one !== id));
   if (event !== undefined) cluster.note(`${second} of ${other}`);
   // For its peers, a broker that has died is at first only silent.
-  const next =
+  const next: Culprit & { readonly cure: () => unknown } =
     event === undefined
       ? infect(cluster, second, other, severity)
-      : ({
+      : {
           ids: [other],
           part: second === 'demotion' ? 'person' : 'network',
           cure: event(cluster, other),
-        } as const);
+        };
   await world.sleep(toMs - secondMs);
   first.cure();
   await next.cure();
