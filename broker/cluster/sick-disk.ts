@@ -78,7 +78,7 @@ export class SickDisk {
     watch.isEnabled = broker.isEnabled;
     watch.onTick = () => {
       if (watch.isStalled) leaders.askSoon();
-      if (this.#holdsUp(quorum) && watch.isEnabled()) quorum.resign();
+      if (this.#holdsUp(quorum) && watch.isEnabled()) quorum.resign(watch.pendingMs >= blockedMsMax);
     };
     return leaders;
   }

@@ -99,7 +99,7 @@ export class ControllerHost implements ControllerGate {
   ): void {
     const at = this.#nextOffset;
     const { records, response } = this.#controller.decide(name, command, this.#options.clock.wall(), at);
-    if (name === 'brokerHeartbeat' && records.length === 0 && this.#areBrokersCommitted())
+    if (name === 'brokerHeartbeat' && records.length === 0 && !this.holdsHeartbeats)
       return caller.resolve(response);
     for (const record of records) {
       this.#controller.apply(record, this.#nextOffset);
@@ -115,8 +115,9 @@ export class ControllerHost implements ControllerGate {
     });
   }
 
-  #areBrokersCommitted(): boolean {
-    return this.#controller.brokers === this.#options.publisher.image().brokers;
+  /** True while a change of a registration is not committed. */
+  get holdsHeartbeats(): boolean {
+    return this.#controller.brokers !== this.#options.publisher.image().brokers;
   }
 
   async #flush(): Promise<void> {

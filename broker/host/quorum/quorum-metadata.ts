@@ -204,10 +204,15 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     return this.#options.ports.clock.monotonic() - this.#resignedAt < resignedMs;
   }
 
-  /** Hands the leadership of a sick node over, without a write. Returns false if the others could not elect a leader. */
-  resign(): boolean {
+  /**
+   * Hands the leadership of a sick node over, without a write. Returns false if the others could not elect a leader.
+   * If a long stall holds all heartbeats, it resigns even then: no verdict gets out, so the status would be green.
+   */
+  resign(isLongStall = false): boolean {
     const { clock, logger } = this.#options.ports;
-    if (this.#isClosed || !this.node.raft.isReplaceable(clock.monotonic())) return false;
+    const { raft } = this.node;
+    const isSilent = isLongStall && this.#controller?.host.holdsHeartbeats === true && raft.voters.size > 1;
+    if (this.#isClosed || !(isSilent || raft.isReplaceable(clock.monotonic()))) return false;
     logger.warn('the active controller resigns, because this node is sick');
     this.#resignedAt = clock.monotonic();
     this.node.resign();

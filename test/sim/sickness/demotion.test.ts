@@ -3,9 +3,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { brokerStateOf } from '../../../broker/core/metadata/brokers.ts';
+import { clusterStatus } from '../../../client/admin/cluster-status.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
+import { Cluster } from '../../../client/cluster.ts';
 import { brokerId } from '../../../common/base/brand.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { brokerPort } from '../world/sim-broker.ts';
 import { SimWorld } from '../world/sim-world.ts';
 import { longestMs, lostRecords } from './checks.ts';
 import { SickCluster } from './sick-cluster.ts';
@@ -130,6 +133,31 @@ test('the only voter goes on answering heartbeats while its disk stalls', async 
     const log = cluster.timeline.join('\n');
     assert.match(log, /cause=stalled-disk outcome=reported/);
     assert.doesNotMatch(log, /no controller answers/);
+  });
+});
+
+test('a stalled controller that cannot fence a dead voter resigns, so the status shows no leader', async () => {
+  const cluster = new SickCluster(new SimWorld(1), { brokers: 3, racks: 0, settings: [] });
+  const { world } = cluster;
+  await world.run(async () => {
+    await cluster.begin();
+    await world.sleep(2_000);
+    assert.equal(cluster.controller, 1);
+    const { device } = cluster.server(1).machine;
+    device.stall();
+    cluster.server(3).kill(60_000);
+    await world.sleep(7_000);
+    // The broker first waits for an election.
+    const client = new Cluster(cluster.newMachine().ports, {
+      bootstrap: [{ host: cluster.server(2).machine.address, port: brokerPort }],
+      clientId: 'status',
+      connectTimeoutMs: 1_000,
+      requestTimeoutMs: 30_000,
+      retryTimeoutMs: 0,
+    });
+    assert.equal((await clusterStatus(client)).quorum, undefined);
+    device.cure();
+    assert.ok(await cluster.within(8_000, () => cluster.isFenced(3)));
   });
 });
 
