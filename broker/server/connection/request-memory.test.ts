@@ -6,10 +6,11 @@ import { test } from 'node:test';
 import { Tasks } from '../../../common/flow/tasks.ts';
 import { TcpStream } from '../../../common/os/tcp-stream.ts';
 import { fetchApi, fetchResponse } from '../../../common/protocol/generated/fetch.ts';
+import { offsetCommitApi, offsetCommitResponse } from '../../../common/protocol/generated/offset-commit.ts';
 import { produceApi, produceResponse } from '../../../common/protocol/generated/produce.ts';
 import { Endpoint } from '../../../test/support/server/endpoint.ts';
 import { requestBody, requestFrame } from '../../../test/support/wire/request-frame.ts';
-import { fetchOf, produceOf } from '../../../test/support/wire/requests.ts';
+import { fetchOf, offsetCommitOf, produceOf } from '../../../test/support/wire/requests.ts';
 import { Budget } from '../../budget/budget.ts';
 import { route } from '../route.ts';
 import { RequestMemory } from './request-memory.ts';
@@ -38,7 +39,11 @@ function setUp(limit: number) {
       new Promise<Response>((resolve) => void started.push({ clientId, answer: () => resolve(response) })),
   });
   const endpoint = new Endpoint({
-    routes: [route(produceApi, waiting(produceResponse({}))), route(fetchApi, waiting(fetchResponse({})))],
+    routes: [
+      route(produceApi, waiting(produceResponse({}))),
+      route(fetchApi, waiting(fetchResponse({}))),
+      route(offsetCommitApi, { ...waiting(offsetCommitResponse({})), overlaps: true }),
+    ],
   });
   const budget = new Budget(() => limit);
   const requests = new RequestMemory(budget, () => [], endpoint.clock, new Tasks(endpoint, 'checks'));
@@ -100,3 +105,33 @@ test('a delayed producer gets its turn before the next request of a busy one', a
     ['large', 'busy', 'delayed'],
   );
 });
+
+function commitFrame(partitions: number, clientId: string): Uint8Array {
+  const request = offsetCommitOf({
+    groupId: 'g',
+    topic: 't',
+    offsets: Array.from({ length: partitions }, () => 1),
+  });
+  return requestFrame(offsetCommitApi, 8, requestBody(offsetCommitApi, 8, request), { clientId });
+}
+
+for (const { partitions, connections, each } of [
+  { partitions: 50, connections: 10, each: 20 },
+  { partitions: 500, connections: 60, each: 1 },
+])
+  test(`a flood of commits with ${partitions} partitions waits, and other clients pass it`, async () => {
+    const { endpoint, budget, started } = setUp(4 * mib);
+    const frames = Buffer.concat(Array.from({ length: each }, () => commitFrame(partitions, 'flood')));
+    for (let count = 0; count < connections; count++) endpoint.connect().stream.deliver(frames);
+    assert.ok(started.length * partitions <= 2_000, `${started.length} commits have started`);
+    endpoint.connect().stream.deliver(commitFrame(10, 'consumer'));
+    assert.equal(started.at(-1)!.clientId, 'consumer');
+    endpoint.connect().stream.deliver(produceFrame(100_000));
+    assert.equal(started.at(-1)!.clientId, 'producer');
+    for (const request of started) {
+      request.answer();
+      await endpoint.turn();
+    }
+    assert.equal(started.length, connections * each + 2);
+    assert.equal(budget.used, 0);
+  });

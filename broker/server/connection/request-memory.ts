@@ -1,5 +1,5 @@
-// Divides the budget for requests (docs/internals/budgets.md). Produce requests that wait may take half of it, and Fetch
-// requests that wait a quarter. Frames that are incomplete or queued get the rest.
+// Divides the budget for requests (docs/internals/budgets.md). Produce requests that wait may take half of it, Fetch
+// requests a quarter, and offset commits an eighth. Frames that are incomplete or queued get the rest.
 //
 // No other request waits here: the members of a group wait for each other's requests.
 
@@ -20,6 +20,9 @@ const smallRequestBytes = 64 << 10;
 const produceOverheadBytes = 1_024;
 /** A partition has about 30 bytes in a Fetch request, and 600 while that request waits. */
 const fetchFactor = 20;
+/** A partition has about 18 bytes in an OffsetCommit request, and 550 while that request waits. */
+const commitFactor = 30;
+const commitOverheadBytes = 2_048;
 /** Under pressure, a large fetch waits only this long for records. */
 const fetchWaitMs = 500;
 export const frozenSenderMs = 2_000;
@@ -39,6 +42,7 @@ export interface RequestingConnection extends ChargedConnection {
 /** Returns 0 for a request that is not counted. */
 export function waitingCost(key: number | undefined, frameBytes: number): number {
   if (key === apiKey.Produce) return frameBytes + produceOverheadBytes;
+  if (key === apiKey.OffsetCommit) return frameBytes * commitFactor + commitOverheadBytes;
   return key === apiKey.Fetch && frameBytes * fetchFactor > smallRequestBytes ? frameBytes * fetchFactor : 0;
 }
 
@@ -61,6 +65,7 @@ export class RequestMemory {
   readonly #delayed = new Set<RequestingConnection>();
   #produceBytes = 0;
   #fetchBytes = 0;
+  #commitBytes = 0;
   #checkedAt = 0;
   #isRetryDue = false;
   /** Since the last retry. A retry visits all delayed connections, so not each small request causes one. */
@@ -73,7 +78,8 @@ export class RequestMemory {
     this.#checkSoon = pressureChecks(tasks, () => this.#check());
     this.readSizes = new ReadSizes(budget);
     this.frames = new ReceiveBudget(connectionLimits.receiveBudgetBytes, smallRequestBytes, {
-      bytesMax: () => Math.max(budget.limit / 4, budget.limit - this.#produceBytes - this.#fetchBytes),
+      bytesMax: () =>
+        Math.max(budget.limit / 4, budget.limit - this.#produceBytes - this.#fetchBytes - this.#commitBytes),
       onChange: (bytes) => (bytes > 0 ? void budget.charge(bytes) : budget.release(-bytes)),
       isUrgent: isFollowerFetch,
       onShortage: () => {
@@ -92,10 +98,12 @@ export class RequestMemory {
   add(connection: RequestingConnection, key: number | undefined, cost: number): void {
     connection.waitingBytes += cost;
     if (key === apiKey.Produce) this.#produceBytes += cost;
+    else if (key === apiKey.OffsetCommit) this.#commitBytes += cost;
     else this.#fetchBytes += cost;
     if (cost > 0) this.#budget.charge(cost);
     else this.#budget.release(-cost);
-    const bytes = this.#produceBytes + this.#fetchBytes;
+    // Commits begin to wait at a quarter of the level of the others.
+    const bytes = this.#produceBytes + this.#fetchBytes + 4 * this.#commitBytes;
     this.isTight = bytes > 4 * smallRequestBytes && bytes >= this.#budget.limit / 4;
     if (cost >= 0 || this.#delayed.size === 0 || this.#isRetryDue) return;
     this.#releasedBytes -= cost;
@@ -115,17 +123,21 @@ export class RequestMemory {
 
   /** After false, the connection gets `retry`. */
   mayStart(connection: RequestingConnection, key: number | undefined, frame: Frame): boolean {
-    const cost = waitingCost(key, frame.end - frame.start);
-    if (cost === 0 || connection.waitingBytes + cost <= smallRequestBytes) return true;
-    const { limit } = this.#budget;
-    const hasRoom =
-      key === apiKey.Produce
-        ? this.#produceBytes < limit / (connection.waitingBytes > 0 ? 4 : 2)
-        : this.#fetchBytes < limit / 4 || isFollowerFetch(frame.bytes.subarray(frame.start, frame.end));
-    if (hasRoom) return true;
+    if (this.#hasRoom(connection, key, frame)) return true;
     this.#delayed.add(connection);
     this.#checkSoon();
     return false;
+  }
+
+  #hasRoom({ waitingBytes }: RequestingConnection, key: number | undefined, frame: Frame): boolean {
+    const cost = waitingCost(key, frame.end - frame.start);
+    if (cost === 0) return true;
+    const { limit } = this.#budget;
+    if (key === apiKey.OffsetCommit && waitingBytes > 0) return this.#commitBytes < limit / 16;
+    if (waitingBytes + cost <= smallRequestBytes) return true;
+    if (key === apiKey.OffsetCommit) return this.#commitBytes < limit / 8;
+    if (key === apiKey.Produce) return this.#produceBytes < limit / (waitingBytes > 0 ? 4 : 2);
+    return this.#fetchBytes < limit / 4 || isFollowerFetch(frame.bytes.subarray(frame.start, frame.end));
   }
 
   #check(): boolean {
