@@ -1,4 +1,5 @@
 // Values that another release has stored, and that this one would reject. They stay, are described, and block no other change.
+// The last test is about the number of groups with settings.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -67,4 +68,27 @@ test('a stored invalid value does not let a new invalid value or a new conflict 
     [group, { 'consumer.session.timeout.ms': '900000' }, { 'consumer.heartbeat.interval.ms': '1' }],
   ] as const)
     assert.deepEqual(altered(resource, stored, change), ['INVALID_CONFIG', stored]);
+});
+
+test('at 100,000 groups with settings, a further group is refused, and the others can still change', () => {
+  const values = new Map(Object.entries(interval));
+  let { byResource } = emptyImage.configs;
+  for (let at = 0; at < 100_000; at++)
+    byResource = byResource.with(`${group.type} ${at}`, { resource: { ...group, name: `${at}` }, values });
+  const image = { ...emptyImage, configs: { byResource } };
+  const controller = new Controller({ brokerId: brokerOne, staticConfigs: new Map() }, image);
+  const log: MetadataRecord[] = [];
+  const alter = (name: string, operation: 'set' | 'delete'): string => {
+    const changes = [{ name: 'consumer.assignment.interval.ms', value: '1', operation }];
+    const command = {
+      resources: [{ resource: { ...group, name }, changes }],
+      replace: false,
+      validateOnly: false,
+    };
+    const [result] = carryOut(controller, log, { name: 'alterConfigs', command });
+    controller.takeUpdate();
+    return errorName(result!.errorCode);
+  };
+  assert.equal(alter('new', 'set'), 'POLICY_VIOLATION');
+  assert.deepEqual([alter('7', 'set'), alter('7', 'delete'), alter('new', 'set')], ['NONE', 'NONE', 'NONE']);
 });

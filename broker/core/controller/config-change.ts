@@ -95,6 +95,7 @@ export function decideConfigChange(
     const refused =
       permissionError(values) ??
       valuesError(view, values) ??
+      groupCountError(view, values) ??
       demotionMarkError(view, values, records) ??
       view.rules.configError(view, values);
     response.push({ resource, ...(refused ?? noError) });
@@ -103,6 +104,22 @@ export function decideConfigChange(
     for (const note of view.rules.configRecords(view, values)) records.push(note);
   }
   return { records: command.validateOnly ? [] : withPartitionChanges(view, records), response };
+}
+
+/** About 500 bytes of memory each. Settings outlive their group, so a program with random group ids leaks them. */
+const configuredGroupsMax = 100_000;
+
+/** The count is approximate: it assumes that each topic has settings, and one command may exceed the limit. */
+function groupCountError(
+  { image }: ControllerView,
+  { resource, before, after }: ResourceValues,
+): ApiError | undefined {
+  if (resource.type !== configResourceType.group || before.size > 0 || after.size === 0) return undefined;
+  if (image.configs.byResource.size - image.topics.visibleByName.size < configuredGroupsMax) return undefined;
+  return apiError(
+    'POLICY_VIOLATION',
+    `At most ${configuredGroupsMax} groups can have settings. Delete those of unused groups.`,
+  );
 }
 
 /** Settings that decide which replicas can lead. */
