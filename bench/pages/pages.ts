@@ -10,9 +10,17 @@ import { leaderOf, markdownTable, processorOf } from '../figures.ts';
 import { type StoredResults, committedSides, reportOf, shownResults } from '../kept-results.ts';
 import { withBlocks } from './blocks.ts';
 import { alternativeText, drawChart } from './chart.ts';
-import { charts, citedLeads, headlines, kafkaLeads, tables } from './selection.ts';
+import { charts, citedLeads, headlines, kafkaLeads, sickHeadlines, tables } from './selection.ts';
 import { sizingExample } from './sizing.ts';
-import { type Figures, figureOf, figuresOf, figureTable, headlineTable, leadList } from './tables.ts';
+import {
+  type Figures,
+  figureOf,
+  figuresOf,
+  figureTable,
+  headlineTable,
+  leadList,
+  shortTable,
+} from './tables.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -60,7 +68,10 @@ export async function generatedFiles(kept: StoredResults): Promise<Map<string, s
   const figures = figuresOf(shownResults(kept));
   checkLeads(figures);
   const pages = {
-    'README.md': { headlines: headlineTable(figures, headlines) },
+    'README.md': {
+      headlines: headlineTable(figures, headlines),
+      'sick-broker': shortTable(figures, sickHeadlines, 'One of three brokers is sick'),
+    },
     'docs/operate/production.md': { sizing: sizingExample(figures) },
     'docs/operate/performance.md': userBlocks(kept, figures),
     'docs/internals/benchmarks.md': { results: reportOf(committedSides, kept) },

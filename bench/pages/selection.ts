@@ -9,6 +9,18 @@ export interface Line {
   readonly text: string;
 }
 
+const slowDisk = {
+  key: 'sickSlowP50',
+  text: 'Median time of a write, from 10 s after its disk became slow (300 ms a flush)',
+};
+const unreachable = {
+  key: 'sickUnreachable',
+  text: 'Longest wait of a record, while its followers cannot reach it for 50 s',
+};
+
+/** The README shows the best and the worst line of the table `sick-broker`, by their ratio to Kafka's figure. */
+export const sickHeadlines: readonly Line[] = [unreachable, slowDisk];
+
 /** Each table fills the block of the same name in docs/operate/performance.md. */
 export const tables: Readonly<Record<string, readonly Line[]>> = {
   writes: [
@@ -20,6 +32,14 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'replicatedBatched', text: 'Batches of 16 KB to three replicas, neither syncs to disk' },
     { key: 'replicatedDurableBatched', text: 'Batches of 16 KB to three replicas, both sync to disk' },
     { key: 'durableBatched', text: 'Batches of 16 KB to one broker, both sync to disk' },
+  ],
+  'sick-broker': [
+    { key: 'sickHealthyP50', text: 'Median time of a write, while all are healthy' },
+    slowDisk,
+    { key: 'sickStalled', text: 'Longest wait of a record, while its disk stalls for 50 s' },
+    unreachable,
+    { key: 'sickLink', text: 'Longest wait of a record, while its link to one broker is cut for 50 s' },
+    { key: 'sickLost', text: 'Loss after its clock was 30 days ahead for 10 s' },
   ],
   'light-load': [
     {
@@ -220,6 +240,12 @@ export const kafkaLeads: readonly KafkaLead[] = [
     text: 'One write at a time, with default settings',
     reason:
       'Caudal waits for the disk, and Kafka does not. The topic setting `flush.mode=replicated` removes the wait, and with it the protection against a power cut.',
+  },
+  {
+    key: 'sickSlowP50',
+    text: 'Writes beside one slow disk',
+    reason:
+      'Kafka waits for no disk, so it notices nothing. Caudal is also much slower for the seconds until the demotion.',
   },
   {
     key: 'catchUpSpeed',

@@ -69,6 +69,16 @@ export const leadList = (figures: Figures, leads: readonly KafkaLead[]): string 
     })
     .join('\n');
 
+/** The figure of a clear leader is bold. */
+export function shortTable(figures: Figures, lines: readonly Line[], title: string): string {
+  const rows = withFigures(figures, lines).map(({ text, result }) => {
+    const { theirs, ours } = amountsOf(result);
+    if (leaderOf(result) === 'neither') return [text, theirs!, ours];
+    return leaderOf(result) === 'ours' ? [text, theirs!, `**${ours}**`] : [text, `**${theirs}**`, ours];
+  });
+  return markdownTable([title, 'Apache Kafka', 'Caudal'], rows);
+}
+
 /** The table of the README has no room for conditions. So this throws unless its lines need none, and Kafka leads in one of them. */
 export function headlineTable(figures: Figures, lines: readonly Headline[]): string {
   const own = withFigures(figures, lines);
@@ -87,11 +97,6 @@ export function headlineTable(figures: Figures, lines: readonly Headline[]): str
     const rows = [...new Set(own.map(({ result }) => result.measure.row))].join();
     throw new Error(`change the headlines, or run \`make bench ROWS=${rows}\`: ${problems.join('; ')}`);
   }
-  const rows = own.map(({ text, result }) => {
-    const { theirs, ours } = amountsOf(result);
-    if (leaderOf(result) === 'neither') return [text, theirs!, ours];
-    return leaderOf(result) === 'ours' ? [text, theirs!, `**${ours}**`] : [text, `**${theirs}**`, ours];
-  });
   const intro = `All lines are from one run, in which brokers and clients shared two cores (${processors[0]}). Kafka's JVM had a full warm-up, except for the\nfailover, where Kafka waits for a timeout. A clear lead is bold.`;
-  return `${intro}\n\n${markdownTable(['Test', 'Apache Kafka', 'Caudal'], rows)}`;
+  return `${intro}\n\n${shortTable(figures, lines, 'Test')}`;
 }

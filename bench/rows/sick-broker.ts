@@ -78,7 +78,7 @@ async function figuresOf(cluster: SickCluster, share: number): Promise<Record<st
 
 export const sickBroker: Experiment = {
   name: 'one sick broker',
-  how: 'Each of three brokers has its own network namespace, clock, and ext4 on a loop device behind FUSE. An idempotent producer of librdkafka writes 30 records of 1 KB a second to six partitions with three replicas and min.insync.replicas=2, after a minute with 500 a second. Latency counts from the planned time. The active controller gets one sickness after the other, and the cluster recovers in between. A median is that of 20 s. A stall or a cut lasts 50 s, so a wait of 50 s has not ended by itself. The clock is wrong for 10 s, and retention runs every 2 s',
+  how: 'Each of three brokers has its own network namespace, clock, and ext4 on a loop device behind FUSE. An idempotent producer of librdkafka writes 30 records of 1 KB a second to six partitions with three replicas and min.insync.replicas=2, after a minute with 500 a second. Latency counts from the planned time. The active controller gets one sickness after the other, and the cluster recovers in between. A median is that of 20 s. A stall or a cut lasts 50 s, so a wait of 50 s has not ended by itself. The clock is wrong for 10 s, and retention runs every 2 s. Other work shared the cores, at a lower priority',
   regime: 'page cache (Kafka), durable (Caudal)',
   usesSharedBrokers: false,
   warmUp: false,

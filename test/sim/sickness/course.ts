@@ -77,7 +77,7 @@ async function withSickness(cluster: SickCluster, plan: SicknessPlan, id: number
   const other = world.prng.pick(cluster.ids.filter((one) => event !== undefined || one !== id));
   if (event !== undefined) cluster.note(`${second} of ${other}`);
   // For its peers, a broker that has died is at first only silent.
-  const next: Culprit & { readonly cure: () => unknown } =
+  const next: Culprit & { readonly cure: () => void | Promise<unknown> } =
     event === undefined
       ? infect(cluster, second, other, severity)
       : {
