@@ -180,3 +180,25 @@ test('a person can try the URL for old Java clients as it is', async (context) =
   const url = await urlOf(context, new MemoryRegistry());
   for (const path of ['/old-java', '/old-java/']) assert.equal(await (await fetch(url + path)).text(), '{}');
 });
+
+test('pages of schemas are built one at a time, and other requests pass them', async (context) => {
+  const answer = Promise.withResolvers<RegistryResponse>();
+  const handled: string[] = [];
+  const listener = await listen({
+    handle({ operation }) {
+      handled.push(operation);
+      return answer.promise;
+    },
+  });
+  const socket = connect(listener.port, '127.0.0.1').resume();
+  context.after(() => {
+    socket.destroy();
+    return listener.close();
+  });
+  for (const path of ['schemas', 'schemas', 'schemas', 'subjects'])
+    socket.write(`GET /${path} HTTP/1.1\r\nhost: localhost\r\n\r\n`);
+  await until('the last request has arrived', () => handled.includes('listSubjects'));
+  assert.deepEqual(handled.toSorted(), ['listSchemas', 'listSubjects']);
+  answer.resolve({ status: 200, body: [] });
+  await until('all pages are built', () => handled.length === 4);
+});

@@ -1,12 +1,14 @@
 // The HTTP server of the schema registry, built with fastify. It only maps HTTP to `RegistryRequest`: the service checks operands and
 // rights, and decides. Refusals and changes go to the audit log of the broker that has received the request.
 
+import { once } from 'node:events';
 import type { Server, Socket } from 'node:net';
 
 import { fastify, type FastifyError, type FastifyInstance, type FastifyRequest } from 'fastify';
 
 import type { RegistryErrorJson } from '../../../../../common/admin-api/schema-registry.ts';
 import { AssertionError } from '../../../../../common/base/assert.ts';
+import { ConcurrencyLimit } from '../../../../../common/flow/concurrency-limit.ts';
 import type { Logger } from '../../../../../common/port/logger.ts';
 import type { TurnBudget } from '../../../../../common/port/turn-budget.ts';
 import {
@@ -44,6 +46,8 @@ const headerBytesMax = 32 * 1024;
 const requestTimeoutMs = 30_000;
 /** Longer than the idle time of common clients and proxies. Otherwise a request could meet a connection that is being closed. */
 const keepAliveMs = 310_000;
+/** A client that does not read its page of schemas holds the next page back for this time. */
+const pageSendMs = 10_000;
 
 function createApp({ logger }: RegistryServerParts): FastifyInstance {
   const app = fastify({
@@ -117,23 +121,33 @@ function addRoutes(
       bodies.release(request);
     }
   };
+  // A page of schemas has up to 16 MB, so only one is built at a time.
+  const pages = new ConcurrencyLimit(1);
   for (const route of registryRoutes)
     app.route({
       method: route.method,
       url: route.path,
       handler: (request, reply) => {
         const operation = requestOfRoute(route, request as HttpOperands);
-        answer(operation, request as AdmittedRequest)
-          .then(async (response) => {
-            onResponse(route.operation, response.status);
-            const sent = responseForSender(response, operation, request);
-            send(reply, sent, await encodeInSlices(sent, budget));
-          })
-          .catch((error: unknown) => {
-            reply.send(error);
-            // Nobody handles this rejection, so it ends the process.
-            if (error instanceof AssertionError) throw error;
-          });
+        const respond = async (): Promise<void> => {
+          const response = await answer(operation, request as AdmittedRequest);
+          onResponse(route.operation, response.status);
+          const sent = responseForSender(response, operation, request);
+          send(reply, sent, await encodeInSlices(sent, budget));
+        };
+        const respondWithPage = async (): Promise<void> => {
+          pending--;
+          if (request.socket.destroyed) return;
+          const signal = AbortSignal.timeout(pageSendMs);
+          await Promise.all([once(reply.raw, 'close', { signal }).catch(() => undefined), respond()]);
+        };
+        const isQueued = route.operation === 'listSchemas' && pending < limits.pendingRequestsMax;
+        if (isQueued) pending++;
+        (isQueued ? pages.run(respondWithPage) : respond()).catch((error: unknown) => {
+          reply.send(error);
+          // Nobody handles this rejection, so it ends the process.
+          if (error instanceof AssertionError) throw error;
+        });
       },
     });
   app.post('/', (request, reply) => {
