@@ -30,7 +30,7 @@ export interface ClientTracking {
   readonly isBetweenBrokers: (listener: string) => boolean;
 }
 
-/** OffsetCommit relays the commits of old clients. Brokers also send Produce, in its latest version, for dead letters. */
+/** OffsetCommit relays the commits of old clients. */
 const sharedApis: ReadonlySet<string> = new Set([
   'DescribeLogDirs',
   'DescribeReplica',
@@ -42,8 +42,11 @@ const sharedApis: ReadonlySet<string> = new Set([
   'OffsetForLeaderEpoch',
 ]);
 
+/** Brokers also send Produce for dead letters, and Metadata for newer leaders, but only the latest versions. */
 const isShared = ({ route: { api }, apiKey: key, apiVersion }: InFlightRequest): boolean =>
-  key === apiKey.Produce ? apiVersion === api.stableVersion : sharedApis.has(api.name);
+  key === apiKey.Produce || key === apiKey.Metadata
+    ? apiVersion === api.stableVersion
+    : sharedApis.has(api.name);
 
 const brokerSoftware = `${peerSoftware.clientSoftwareName} ${peerSoftware.clientSoftwareVersion}`;
 
