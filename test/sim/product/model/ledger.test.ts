@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createTopics } from '../../../../client/admin/admin.ts';
+import { alterConfigs } from '../../../../client/admin/configs.ts';
 import { brokerHeartbeatApi } from '../../../../common/protocol/generated/broker-heartbeat.ts';
 import { seedOfRun } from '../../../support/seed.ts';
 import { SimWorld } from '../../world/sim-world.ts';
@@ -40,6 +41,9 @@ test('the ledger sees the commits of a broker that leads before its start has en
     const cluster = fixture.newClient();
     const configs = new Map([['min.insync.replicas', '1']]);
     await createTopics(cluster, [{ name: 'single', partitions: 3, replicationFactor: 1, configs }]);
+    // Otherwise a broker takes no write before a heartbeat has compared its clock.
+    const set = new Map([['caudal.health.enable', 'false']]);
+    await alterConfigs(cluster, { type: 'broker', name: '' }, { set, remove: [] });
     await fixture.untilAgreed();
     const { id, partitions } = fixture.topicNamed('single')!;
     const server = fixture.servers[0]!;
