@@ -99,11 +99,14 @@ export class DiskWatch {
    */
   track<Result>(work: Promise<Result>, bytes: number, isSync: boolean): Promise<Result> {
     if (this.#tickDueAt === Infinity) this.#tickLater();
-    const call = { beganAt: this.#now, peakBytes: 0 };
-    this.#calls.add(call);
     this.#bytes += bytes;
-    for (const other of this.#calls) other.peakBytes = Math.max(other.peakBytes, this.#bytes);
-    const end = (hasSynced: boolean): void => {
+    // Most calls are alone, and need no iterator.
+    if (this.#calls.size > 0)
+      for (const other of this.#calls) other.peakBytes = Math.max(other.peakBytes, this.#bytes);
+    const call = { beganAt: this.#now, peakBytes: this.#bytes };
+    this.#calls.add(call);
+    let hasSynced = isSync;
+    const end = (): void => {
       this.#calls.delete(call);
       this.#bytes -= bytes;
       if (hasSynced) this.#onSynced(call);
@@ -111,10 +114,10 @@ export class DiskWatch {
       this.#responsive.resolve();
       this.#responsive = undefined;
     };
-    work.then(
-      () => end(isSync),
-      () => end(false),
-    );
+    work.then(end, () => {
+      hasSynced = false;
+      end();
+    });
     return work;
   }
 
