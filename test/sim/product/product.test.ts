@@ -24,6 +24,8 @@ import {
 const seedsByDefault = 10;
 const seeds = seedCount(seedsByDefault);
 const firstSeed = seedOfRun(1);
+/** Few runs destroy kept records, as seed 6 does, or have an election with a choice, as seed 15 does. */
+const keptSeeds = [firstSeed, firstSeed + 5, firstSeed + 14];
 
 /** The seeds must meet each of these situations. Otherwise some checks have had nothing to check. */
 const requiredCases = [
@@ -100,7 +102,7 @@ test(`no record is lost, replaced or skipped unless a command has said so (${see
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithAllActions, all.slice(0, 2))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRegistry, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithFileRanges, all.slice(0, 1))),
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithKeptRecords, all.slice(0, 1))),
+      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithKeptRecords, keptSeeds)),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithTopicChanges, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRacks, all.slice(0, 1))),
       ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRepairs, all.slice(0, 1))),
