@@ -20,6 +20,8 @@ export interface BrokerHistory {
   /** Time of good probes that ends the sickness. It doubles with each relapse. */
   readonly waitMs?: number | undefined;
   readonly curedAt?: number;
+  /** The last time at which the network was to blame for silent links. */
+  readonly networkFailedAt?: number;
   /** `broker.demoted` has been set since then. */
   readonly markedAt?: number | undefined;
   /** The disk has been full or failed since then. */

@@ -129,6 +129,14 @@ for (const [name, conditions, findings] of cases)
     assert.equal(new JudgedCluster().after(5_000, conditions), findings);
   });
 
+test('the broker that is the last to report a healed network is sick only if its links stay silent', () => {
+  const cluster = new JudgedCluster();
+  const stillCut: Condition = (ms) => without(2, 3)(5_000 + ms);
+  cluster.after(5_000, { 1: without(2, 3), 2: without(1, 3), 3: without(1, 2) });
+  assert.equal(cluster.after(1_000, { 1: stillCut }), '1 bad-link reported');
+  assert.equal(cluster.after(1_500, { 1: stillCut }), '1 cannot-reach demoted');
+});
+
 test('the broker that is the last to report the end of a shared stall is not sick', () => {
   const early: Condition = (ms) => (ms < 4_500 ? stalled(ms) : {});
   assert.equal(new JudgedCluster().after(5_000, { 1: stalled, 2: early, 3: early }), '');

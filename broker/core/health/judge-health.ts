@@ -9,7 +9,14 @@ import { type BrokerHistory, isOfDisk, isOfLinks, isRecovering, nextHistory } fr
 import { type DemotionReason, mayBeDemotedTogether, runsKafka } from './demotion-safety.ts';
 import { diskProbeResult, diskSymptom, isDiskSuspected } from './disk-symptoms.ts';
 import type { FindingOutcome, HealthFinding, HealthVerdict } from './health-verdict.ts';
-import { badLinks, linkProbeResult, linkSymptoms, type SilentLink, silentLinks } from './link-symptoms.ts';
+import {
+  badLinks,
+  linkProbeResult,
+  linkSymptoms,
+  networkHealingMs,
+  type SilentLink,
+  silentLinks,
+} from './link-symptoms.ts';
 import { freshMs, type ReceivedReport } from './symptoms.ts';
 
 export interface HealthFacts {
@@ -93,8 +100,11 @@ function observe(
   const ofBrokers = reports.filter(({ broker }) => running.has(broker));
   const ofLinks = linkSymptoms(links, ofBrokers.length);
   for (const own of reports) {
-    const history = histories.get(own.broker) ?? before.get(own.broker) ?? {};
-    const symptom = ofLinks.find(({ broker }) => broker === own.broker) ?? diskSymptom(own, ofBrokers, now);
+    const known = histories.get(own.broker) ?? before.get(own.broker) ?? {};
+    const history = ofLinks === undefined ? { ...known, networkFailedAt: now } : known;
+    const mayHeal = now - (history.networkFailedAt ?? -Infinity) < networkHealingMs;
+    const ofOwnLinks = mayHeal ? undefined : ofLinks?.find(({ broker }) => broker === own.broker);
+    const symptom = ofOwnLinks ?? diskSymptom(own, ofBrokers, now);
     const cause = history.sickness?.symptom.cause;
     const resultOf = isOfDisk(cause) ? diskProbeResult : linkProbeResult;
     const probe = cause === undefined || now - own.at > freshMs ? 'unknown' : resultOf(own, ofBrokers);

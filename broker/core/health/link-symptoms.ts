@@ -17,6 +17,8 @@ const cutMs = 2_000;
 const badLinkMs = 3_000;
 /** When a broker is heard again, its other links may just have healed too. The probes notice that in this time. */
 const healingMs = 700;
+/** The brokers report a healed network one after the other. After this time, no report from before counts. */
+export const networkHealingMs: number = healingMs + freshMs;
 
 export function silentLinks(reports: readonly ReceivedReport[], now: number): SilentLink[] {
   const silent: SilentLink[] = [];
@@ -46,14 +48,18 @@ function symptomsAt(end: 'from' | 'to', links: readonly SilentLink[], cause: Sym
   );
 }
 
-/** The brokers that have lost most of their links, and at least two. If half of all have, the network is to blame. */
-export function linkSymptoms(links: readonly SilentLink[], brokerCount: number): Symptom[] {
+/**
+ * The brokers that have lost most of their links, and at least two. Undefined if half of all have: the network
+ * is to blame then.
+ */
+export function linkSymptoms(links: readonly SilentLink[], brokerCount: number): Symptom[] | undefined {
   const cut = links.filter(({ provenMs }) => provenMs >= cutMs / 2);
   const symptoms = [
     ...symptomsAt('to', cut, 'unreachable'),
     ...symptomsAt('from', cut, 'cannot-reach'),
   ].filter(({ peers }) => peers.length >= Math.max(2, brokerCount / 2));
-  if (2 * new Set(symptoms.map(({ broker }) => broker)).size >= brokerCount) return [];
+  const { size } = new Set(symptoms.map(({ broker }) => broker));
+  if (size > 0 && 2 * size >= brokerCount) return undefined;
   return symptoms.filter(({ measuredMs }) => measuredMs >= cutMs);
 }
 
