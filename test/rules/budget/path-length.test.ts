@@ -1,4 +1,4 @@
-/** Limits the JavaScript that three brokers run for one request of the default Java producer. Each limit has about 3 % room. */
+/** Limits the JavaScript that three brokers run for one request of the default Java producer. Each limit has about 5 % room. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { type Budget, Costs } from './costs.ts';
 import { meterFlags, type PlaceCosts } from './script-costs.ts';
 
-const budget: Budget = { calls: 5_750, promises: 34, 'bytes allocated': 130_000 };
+const budget: Budget = { calls: 5_600, promises: 33, 'bytes allocated': 126_000 };
 
 test('a Produce request on three replicas stays within its calls, promises and allocations', async (context) => {
   const program = join(import.meta.dirname, 'replicated-produce.ts');
