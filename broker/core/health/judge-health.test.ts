@@ -137,6 +137,13 @@ test('the broker that is the last to report a healed network is sick only if its
   assert.equal(cluster.after(1_500, { 1: stillCut }), '1 cannot-reach demoted');
 });
 
+test('the silent link to an unreachable broker does not count against its other end', () => {
+  const cluster = new JudgedCluster();
+  cluster.after(3_000, { 2: without(1), 3: without(1) });
+  const findings = cluster.after(3_000, { 2: without(), 3: without(1, 2) });
+  assert.equal(findings, '1 unreachable demoted, 3 bad-link reported');
+});
+
 test('the broker that is the last to report the end of a shared stall is not sick', () => {
   const early: Condition = (ms) => (ms < 4_500 ? stalled(ms) : {});
   assert.equal(new JudgedCluster().after(5_000, { 1: stalled, 2: early, 3: early }), '');

@@ -98,7 +98,10 @@ function observe(
     histories.set(id, { ...history, markedAt, ...absence, ...(!isEnabled && { sickness: undefined }) });
   }
   const ofBrokers = reports.filter(({ broker }) => running.has(broker));
-  const ofLinks = linkSymptoms(links, ofBrokers.length);
+  const ofLinks = linkSymptoms(links, ofBrokers.length, (id) => {
+    const history = histories.get(id) ?? {};
+    return isRecovering(history, now) ? undefined : history.sickness?.symptom.cause;
+  });
   for (const own of reports) {
     const known = histories.get(own.broker) ?? before.get(own.broker) ?? {};
     const history = ofLinks === undefined ? { ...known, networkFailedAt: now } : known;

@@ -50,17 +50,25 @@ function symptomsAt(end: 'from' | 'to', links: readonly SilentLink[], cause: Sym
 
 /**
  * The brokers that have lost most of their links, and at least two. Undefined if half of all have: the network
- * is to blame then.
+ * is to blame then. A link that the known sickness of one end explains does not count against the other end.
  */
-export function linkSymptoms(links: readonly SilentLink[], brokerCount: number): Symptom[] | undefined {
+export function linkSymptoms(
+  links: readonly SilentLink[],
+  brokerCount: number,
+  knownCause: (id: BrokerId) => Symptom['cause'] | undefined,
+): Symptom[] | undefined {
   const cut = links.filter(({ provenMs }) => provenMs >= cutMs / 2);
+  const areMost = (peers: readonly BrokerId[]): boolean => peers.length >= Math.max(2, brokerCount / 2);
   const symptoms = [
     ...symptomsAt('to', cut, 'unreachable'),
     ...symptomsAt('from', cut, 'cannot-reach'),
-  ].filter(({ peers }) => peers.length >= Math.max(2, brokerCount / 2));
+  ].filter(({ peers }) => areMost(peers));
   const { size } = new Set(symptoms.map(({ broker }) => broker));
   if (size > 0 && 2 * size >= brokerCount) return undefined;
-  return symptoms.filter(({ measuredMs }) => measuredMs >= cutMs);
+  return symptoms.filter(({ cause, measuredMs, peers }) => {
+    const opposite = cause === 'unreachable' ? 'cannot-reach' : 'unreachable';
+    return measuredMs >= cutMs && areMost(peers.filter((peer) => knownCause(peer) !== opposite));
+  });
 }
 
 /** Each symptom names the broker that gets no answers. */
