@@ -52,7 +52,7 @@ export function controllerWorkers(
     new ClusterBalancer({
       ...shared,
       brokers: peers('balancer'),
-      sick: () => judge.partlyDemoted,
+      sick: () => [...judge.partlyDemoted, ...judge.endsOfBadLinks],
       config: (image) => configs.brokerConfig(image),
     }),
     new LogComparer({ ...shared, configs, calls, answersInQuorum }),

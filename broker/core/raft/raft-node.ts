@@ -86,6 +86,7 @@ const never = monotonicMs(Infinity);
 const staggerMs = 40;
 /** Pause before the next fetch after one that failed. */
 const fetchRetryMs = 50;
+const electionFactorMax = 8;
 
 export class RaftNode {
   health: () => VoterHealth = () => 'healthy';
@@ -105,6 +106,8 @@ export class RaftNode {
   #goneLeader: GoneLeader | undefined;
   /** The others have had their turn since this node last had a leader. */
   #hasYielded = false;
+  /** Votes in a row that have timed out. A slow disk may need longer for a ballot than one election lasts. */
+  #lateVotes = 0;
 
   constructor(options: RaftOptions) {
     assert(
@@ -194,6 +197,7 @@ export class RaftNode {
 
   #onDeadline(now: MonotonicMs): void {
     if (this.#role.kind === 'leader') return this.#checkFollowers(this.#role.leadership, now);
+    if (this.#role.kind === 'candidate') this.#lateVotes++;
     if (this.#role.kind === 'prospective' || this.#role.kind === 'candidate') return this.#lose(now);
     const health = this.health();
     if (health === 'stalled' || (health === 'sick' && this.#mayStand && !this.#hasYielded)) this.#yield(now);
@@ -270,7 +274,8 @@ export class RaftNode {
 
   #askForVotes(now: MonotonicMs, isPreVote: boolean): void {
     const { self, log, timeouts } = this.#options;
-    this.#deadline = monotonicAdd(now, timeouts.electionMs);
+    const factor = isPreVote ? 1 : Math.min(2 ** this.#lateVotes, electionFactorMax);
+    this.#deadline = monotonicAdd(now, factor * timeouts.electionMs);
     this.#sentFetch = undefined;
     this.#fetchAt = never;
     const { epoch } = this;
@@ -292,6 +297,7 @@ export class RaftNode {
     const leadership = new Leadership({ epoch, startOffset: log.endOffset, self, now });
     this.#role = { kind: 'leader', leadership };
     this.#hasYielded = false;
+    this.#lateVotes = 0;
     this.#fetchAt = never;
     this.#goneLeader = undefined;
     for (const to of this.voters.othersThan(self)) this.#introduceTo(to);
@@ -529,6 +535,7 @@ export class RaftNode {
     }
     this.#role.hasFetched = true;
     this.#hasYielded = false;
+    this.#lateVotes = 0;
     this.#deadline = monotonicAdd(now, this.#options.timeouts.fetchMs);
     this.#appliedFetch = request;
     return true;

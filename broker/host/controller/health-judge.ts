@@ -90,6 +90,13 @@ export class HealthJudge {
     return this.#judgement.findings.filter(isPartialDemotion).map(({ broker }) => broker);
   }
 
+  /** A leadership that moved to one of them would hold its writes until the other end has left the ISR. */
+  get endsOfBadLinks(): readonly BrokerId[] {
+    return this.#judgement.findings.flatMap(({ cause, broker, peers }) =>
+      cause === 'bad-link' ? [broker, ...peers] : [],
+    );
+  }
+
   /** Such a broker applies no metadata, so nobody should wait for that. */
   isStalled(id: BrokerId): boolean {
     return this.#judgement.findings.some(

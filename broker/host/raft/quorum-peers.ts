@@ -72,7 +72,9 @@ export class QuorumPeers {
   /** Asks a voter for its vote. Rejects with ConnectError and PeerError. */
   async vote(request: Extract<RaftRequest, { kind: 'vote' }>): Promise<RaftVoteResponse> {
     const body = encodeVote(request.request, this.#options.clusterId);
-    const response = decodeVoteResponse(await this.#call(this.#voterAt(request.to), voteApi, body));
+    // The voter may first store the new epoch, and then its vote. That takes four syncs.
+    const factor = request.request.isPreVote ? 1 : 4;
+    const response = decodeVoteResponse(await this.#call(this.#voterAt(request.to), voteApi, body, factor));
     if (response === undefined) throw new PeerError('bad-answer', 'a vote without a result');
     return response;
   }
@@ -190,8 +192,13 @@ export class QuorumPeers {
     return all[this.#nextAsked++ % all.length];
   }
 
-  #call<Request, Response>(to: Endpoint, api: Api<Request, Response>, body: Request): Promise<Response> {
-    return this.#pool.call(to, api, { request: body, timeoutMs: this.#options.requestTimeoutMs });
+  #call<Request, Response>(
+    to: Endpoint,
+    api: Api<Request, Response>,
+    body: Request,
+    factor = 1,
+  ): Promise<Response> {
+    return this.#pool.call(to, api, { request: body, timeoutMs: factor * this.#options.requestTimeoutMs });
   }
 
   /** Closes all connections. Later requests reject with PeerError. */

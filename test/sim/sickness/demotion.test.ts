@@ -161,6 +161,39 @@ test('a stalled controller that cannot fence a dead voter resigns, so the status
   });
 });
 
+test('an election succeeds although a needed voter takes longer for its ballot than the timeout', async () => {
+  const cluster = new SickCluster(new SimWorld(1), { brokers: 3, racks: 0, settings: [] });
+  const { world } = cluster;
+  await world.run(async () => {
+    await cluster.begin();
+    await world.sleep(2_000);
+    assert.equal(cluster.controller, 1);
+    // Broker 3 misses a topic, so only broker 2 can win.
+    const { machine } = cluster.server(3);
+    world.network.links.add([{ from: cluster.server(1).machine.address, to: machine.address, kind: 'cut' }]);
+    await new ClusterClient(cluster.newImpatientClient([1])).createTopic('new', { replicas: [[1]] });
+    machine.device.flushMs = 1_200;
+    cluster.server(1).cutPower(60_000);
+    assert.ok(await cluster.within(30_000, () => cluster.controller === 2), cluster.timeline.join('\n'));
+  });
+});
+
+test('a restarted broker with a bad link gets its leadership back only after the cure', async () => {
+  const cluster = new SickCluster(new SimWorld(1), { brokers: 3, racks: 0, settings: [] });
+  const { world } = cluster;
+  await world.run(async () => {
+    await cluster.begin();
+    const server = cluster.server(3);
+    server.kill(500);
+    const link = { from: cluster.server(2).machine.address, to: server.machine.address };
+    const cure = world.network.links.add([{ ...link, kind: 'blocked', port: brokerPort }]);
+    await world.sleep(40_000);
+    assert.equal(cluster.partitions[2]!.leader, 1);
+    cure();
+    assert.ok(await cluster.within(35_000, () => cluster.isWhole));
+  }, 600_000);
+});
+
 test('the follower that meets a shared stall first stays in sync', async () => {
   const cluster = new SickCluster(new SimWorld(1), { brokers: 3, racks: 0, settings: [] });
   const { world, servers } = cluster;
