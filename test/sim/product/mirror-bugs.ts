@@ -30,7 +30,7 @@ export const mirrorBugs: readonly PlantedBug[] = [
   {
     name: 'invariant 3 of mirrors: the reset marker forgets the producers of forwarded writes',
     file: 'broker/core/partition/producer-state.ts',
-    find: 'this.#set(producerId, { ...entry, producerId });',
+    find: 'this.#entries.set({ ...entry, producerId });',
     replace: 'void 0;',
     expects: /has forgotten the last batch of producer|twice/,
     words: ['mirror', 'forwarded writes'],
