@@ -123,7 +123,8 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   });
   const files = new FilePool(disk, table.files.segments, new IndexPages({ bytesMax: table.caches.indexes }));
   files.clock = clock;
-  dateAfterComparison(files, clock);
+  const budget = ports.timers?.budget ?? unlimitedBudget;
+  dateAfterComparison(files, clock, budget);
   files.onDamagedIndex = (segment) => logger.warn('a damaged index is rebuilt', { segment });
   try {
     const opened = await openLogStore({
@@ -134,7 +135,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
         tail,
         crc32c,
         clock,
-        budget: ports.timers?.budget ?? unlimitedBudget,
+        budget,
         random,
         logger,
         producerBudget: ports.budgets?.producers,

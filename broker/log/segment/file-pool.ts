@@ -34,13 +34,19 @@ export async function syncAndRelease(lease: FileLease): Promise<void> {
   }
 }
 
+export interface UndatedSegment {
+  setLastWriteTime(timeMs: number): void;
+  storeLastWriteTime(): void;
+}
+
 export class FilePool {
   /** With it, appends to these files count as verifications. A broker sets it after its recovery. */
   trust: TrustPorts | undefined;
   /** While the clock of the machine is contradicted, a change of a segment must set the time of its file. */
   clock: Clock | undefined;
   /** The segments that have changed since the start. Undefined after the first comparison of clocks. */
-  undated: Set<{ setLastWriteTime(timeMs: number): void }> | undefined;
+  undated: Set<UndatedSegment> | undefined;
+  isClosed = false;
   /** Called once before the damaged indexes of a segment are rebuilt. */
   onDamagedIndex: ((logPath: string) => void) | undefined;
   readonly indexPages: IndexPages;
@@ -117,7 +123,7 @@ export class FilePool {
   }
 
   async closeInSlices(budget: WorkBudget): Promise<void> {
-    this.undated?.clear();
+    this.isClosed = true;
     for (const path of this.#entries.keys()) {
       if (budget.isSpent()) await budget.nextSlice();
       this.drop(path);
@@ -125,7 +131,7 @@ export class FilePool {
   }
 
   closeAll(): void {
-    this.undated?.clear();
+    this.isClosed = true;
     for (const path of this.#entries.keys()) this.drop(path);
   }
 }

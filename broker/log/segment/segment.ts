@@ -163,12 +163,15 @@ export class Segment {
     this.context.files.use(this.logPath).setModifiedMs(this.#lastWriteTime);
   }
 
-  /** Throws DiskError. */
   setLastWriteTime(timeMs: number): void {
     this.#lastWriteTime = timeMs;
     if (this.#untimedWriteTime > 0) this.#untimedWriteTime = timeMs;
+  }
+
+  /** Throws DiskError. */
+  storeLastWriteTime(): void {
     const { disk, files } = this.context;
-    if (!this.removed && disk.exists(this.logPath)) files.use(this.logPath).setModifiedMs(timeMs);
+    if (!this.removed && disk.exists(this.logPath)) files.use(this.logPath).setModifiedMs(this.lastWriteTime);
   }
 
   #markUndated(): void {
