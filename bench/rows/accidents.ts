@@ -52,7 +52,7 @@ const cases: readonly Case[] = [
   },
   {
     key: 'logins',
-    name: '1,000 logins at once to each broker in turn, with TLS and SCRAM',
+    name: '3,000 logins at once, with TLS and SCRAM',
     accident: loginStorm,
     count: 3_000,
     leaves: 'nothing',

@@ -1,86 +1,52 @@
 /** An application that leaks connections, and a fleet that logs in at once. */
-import { Connection } from '../../../client/connection.ts';
-import { KafkaClientError } from '../../../client/errors.ts';
-import { systemClientPorts } from '../../../common/os/client-ports.ts';
-import { secureNetwork } from '../../../common/peer/secure-network.ts';
-import type { Cryptography } from '../../../common/port/cryptography.ts';
-import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
 import { pemSettings } from '../certificates.ts';
-import { patienceMs } from '../patience.ts';
 import { passwordLogin } from '../sasl.ts';
-import { type Accident, type LimitedBroker, type LimitedCluster, scramUser } from './accident.ts';
+import { type Accident, type LimitedCluster, scramUser } from './accident.ts';
+import { type Attempt, Connector, type Tally } from './connector.ts';
+import { LoginProcess } from './login-process.ts';
 
-const protocols = { plain: 'PLAINTEXT', tls: 'SSL', login: 'SASL_SSL' } as const;
-type ListenerKind = keyof typeof protocols;
+/** A login costs its client about 4 ms. One process with thousands would miss the brokers' timeout of 10 s. */
+const loginsPerProcess = 500;
 
-async function portsOf(
-  cluster: LimitedCluster,
-  kind: ListenerKind,
-): Promise<ReturnType<typeof systemClientPorts>> {
-  const ports = systemClientPorts();
-  // Real clients compute the slow hash on their own machines.
-  let salted: Promise<Uint8Array> | undefined;
-  const cryptography: Cryptography = {
-    ...ports.cryptography,
-    pbkdf2: (...input) => (salted ??= ports.cryptography.pbkdf2(...input)),
-  };
-  const login = passwordLogin('SCRAM-SHA-256', scramUser.name, scramUser.password);
-  const settings = new Map(Object.entries({ ...pemSettings(cluster.authority), ...login }));
-  const security = { protocol: protocols[kind], settings: () => settings, role: 'client' } as const;
-  return { ...ports, network: await secureNetwork({ ...ports, cryptography }, security) };
+/** The attempts are spread evenly over the brokers. */
+const attemptsOn = ({ brokers }: LimitedCluster, listener: 'plain' | 'login', count: number): Attempt[] =>
+  Array.from({ length: count }, (_, index) => ({
+    port: brokers[index % brokers.length]!.ports[listener],
+    clientId: `producer-${index}`,
+  }));
+
+function* inParts(attempts: readonly Attempt[], size: number): Generator<Attempt[]> {
+  for (let start = 0; start < attempts.length; start += size) yield attempts.slice(start, start + size);
 }
 
-/** Calls `connect` so many times for each broker. */
-type ConnectOrder = (
-  brokers: readonly LimitedBroker[],
-  times: number,
-  connect: (broker: LimitedBroker) => Promise<void>,
-) => Promise<void>;
+function servedOf(tallies: readonly Tally[]): number {
+  const served = tallies.reduce((sum, tally) => sum + tally.served, 0);
+  if (served === 0) throw new Error(`no connection was served: ${tallies[0]?.firstFailure}`);
+  return served;
+}
 
-const oneByOne: ConnectOrder = async (brokers, times, connect) => {
-  for (let round = 0; round < times; round++) await Promise.all(brokers.map(connect));
+export const leakedConnections: Accident = async (cluster, count, onBegin) => {
+  const connector = await Connector.create('PLAINTEXT');
+  onBegin?.();
+  for (const round of inParts(attemptsOn(cluster, 'plain', count), cluster.brokers.length))
+    await connector.connectAtOnce(round);
+  return { served: servedOf([connector.tally]), end: () => connector.close() };
 };
 
-/** A login costs this process about 4 ms. With 3,000 at once, it would miss the brokers' timeout of 10 s itself. */
-const atOnceForEachBroker: ConnectOrder = async (brokers, times, connect) => {
-  for (const broker of brokers) await Promise.all(Array.from({ length: times }, () => connect(broker)));
-};
-
-/** Each connection has a new client id, and asks for metadata once. */
-const connecting =
-  (kind: ListenerKind, order: ConnectOrder): Accident =>
-  async (cluster, count, onBegin) => {
-    const ports = await portsOf(cluster, kind);
-    const open: Connection[] = [];
-    let served = 0;
-    let attempts = 0;
-    let failure: KafkaClientError | undefined;
-    const connect = async (broker: LimitedBroker): Promise<void> => {
-      const port = broker.ports[kind];
-      const options = {
-        clientId: `producer-${attempts++}`,
-        connectTimeoutMs: patienceMs,
-        requestTimeoutMs: patienceMs,
-      };
-      try {
-        const connection = await Connection.open(ports, { host: '127.0.0.1', port }, options);
-        open.push(connection);
-        await connection.request(metadataApi, metadataRequest({ topics: [] }));
-        served++;
-      } catch (error) {
-        if (!(error instanceof KafkaClientError)) throw error;
-        failure ??= error;
-      }
-    };
-    onBegin?.();
-    await order(cluster.brokers, Math.ceil(count / cluster.brokers.length), connect);
-    if (served === 0) throw new Error('no connection was served', { cause: failure });
-    const end = (): void => {
-      for (const connection of open) connection.close();
-    };
-    return { served, end };
+export const loginStorm: Accident = async (cluster, count, onBegin) => {
+  const login = passwordLogin('SCRAM-SHA-256', scramUser.name, scramUser.password);
+  const parts = [...inParts(attemptsOn(cluster, 'login', count), loginsPerProcess)];
+  const processes = parts.map(() => new LoginProcess({ ...pemSettings(cluster.authority), ...login }));
+  const end = async (): Promise<void> => {
+    await Promise.all(processes.map((one) => one.end()));
   };
-
-export const leakedConnections: Accident = connecting('plain', oneByOne);
-export const leakedTlsConnections: Accident = connecting('tls', oneByOne);
-export const loginStorm: Accident = connecting('login', atOnceForEachBroker);
+  try {
+    await Promise.all(processes.map(({ ready }) => ready));
+    onBegin?.();
+    const tallies = await Promise.all(processes.map((one, index) => one.logIn(parts[index]!)));
+    return { served: servedOf(tallies), end };
+  } catch (error) {
+    await end();
+    throw error;
+  }
+};
