@@ -216,6 +216,12 @@ export class RaftNode {
     this.#deadline = monotonicAdd(now, Math.max(staggerMs, this.#options.timeouts.electionMs));
   }
 
+  /** This node has a leader again, or is the leader. */
+  #resetElectionDelays(): void {
+    this.#hasYielded = false;
+    this.#lateVotes = 0;
+  }
+
   #setBallot(next: Ballot): void {
     const { epoch, votedFor } = this.#ballot;
     assert(next.epoch >= epoch, 'the epoch of a node never decreases');
@@ -296,8 +302,7 @@ export class RaftNode {
     assert(this.#appliedFetch === undefined, 'no fetch changes the log of a leader');
     const leadership = new Leadership({ epoch, startOffset: log.endOffset, self, now });
     this.#role = { kind: 'leader', leadership };
-    this.#hasYielded = false;
-    this.#lateVotes = 0;
+    this.#resetElectionDelays();
     this.#fetchAt = never;
     this.#goneLeader = undefined;
     for (const to of this.voters.othersThan(self)) this.#introduceTo(to);
@@ -534,8 +539,7 @@ export class RaftNode {
       return false;
     }
     this.#role.hasFetched = true;
-    this.#hasYielded = false;
-    this.#lateVotes = 0;
+    this.#resetElectionDelays();
     this.#deadline = monotonicAdd(now, this.#options.timeouts.fetchMs);
     this.#appliedFetch = request;
     return true;
