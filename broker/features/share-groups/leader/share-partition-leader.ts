@@ -262,8 +262,7 @@ export class SharePartitionLeader implements FetchWaiter {
 
   /** An unused partition is dropped, and any other one is checked. */
   #endIdlePeriod(): void {
-    // A tracker is *at rest* if it has no locks, no waiting dead letters and no uncommitted changes.
-    const isIdle = !this.#wasUsed && this.#members.size === 0 && this.#driver?.tracker.isAtRest !== false;
+    const isIdle = !this.#wasUsed && this.#members.size === 0 && this.#driver?.tracker.canBeDropped !== false;
     if (isIdle) return this.end(notLeader);
     this.#wasUsed = false;
     // The group may have been reset or deleted although this partition is in use. A session can outlive the membership of its

@@ -168,8 +168,8 @@ export class DeliveryTracker {
     return this.#nextDeadline;
   }
 
-  /** True if the host can drop this object: it has no locks, no waiting dead letters and no uncommitted changes. */
-  get isAtRest(): boolean {
+  /** True if it has no locks, no waiting dead letters and no uncommitted changes. */
+  get canBeDropped(): boolean {
     const { acquired, archiving } = this.#ranges.counts;
     return acquired + archiving === 0 && this.#writing === undefined && !this.hasChanges;
   }
