@@ -98,7 +98,8 @@ export class KafkaEndpoint {
     const { memory } = options;
     const checks = new Tasks(ports, 'memory checks');
     this.#memoryChecks = checks;
-    const requests = memory && new RequestMemory(memory.requests, () => this.#table.values(), clock, checks);
+    const holders = () => Iterator.from(this.#table.values()).map((connection) => connection.memory);
+    const requests = memory && new RequestMemory(memory.requests, holders, clock, checks);
     this.#services = {
       dispatcher: new Dispatcher(this.#guarded(routes), logger, slicer, checkStamp),
       admission,

@@ -39,13 +39,18 @@ export interface ConnectionInfo {
   readonly clientSoftware: string;
   /** A fetch of a follower sets it. The responses then use the reserve for peers, and not the budget of clients. */
   isFollower?: boolean;
-  /** The records that one response may have now. */
-  readonly grantBytes?: number | undefined;
-  /** Returns the memory for the records of one response. */
-  roomFor?(request: Pick<RequestContext, 'afterSend'>): ResponseRoom | undefined;
+  readonly memory?: RecordMemory;
   setClientSoftware(text: string): void;
   /** Calls back once, when the connection closes. It must still be open. */
   whenClosed(callback: () => void): void;
+}
+
+/** The memory that a connection gets for the records in its responses. */
+export interface RecordMemory {
+  /** The records that one response may have now. */
+  readonly grantBytes: number | undefined;
+  /** Returns the memory for the records of one response. */
+  roomFor(request: Pick<RequestContext, 'afterSend'>): ResponseRoom | undefined;
 }
 
 export interface RequestContext extends SlicedRequest {

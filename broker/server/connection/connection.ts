@@ -3,7 +3,7 @@
 //   in-flight requests   by RequestPipeline
 //   received bytes       by `backlogBytesMax`; then the connection stops reading
 //   unsent responses     by `outputBytesMax`; then no further request starts
-// RequestMemory and ResponseMemory bound the sum over all connections.
+// ConnectionMemory has its part of the budgets that all connections share.
 //
 // States:
 //   open -> ending           no further request starts; closes when the last responses are sent, or after `lingerMs`
@@ -26,7 +26,7 @@ import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { FrameAssembler, type Frame, type FrameBounds } from '../../../common/peer/frame-assembler.ts';
 import type { InFlightRequest } from './in-flight-request.ts';
 import { ConnectionThrottle } from '../quota/connection-throttle.ts';
-import type { ConnectionInfo, RequestContext } from '../request-context.ts';
+import type { ConnectionInfo } from '../request-context.ts';
 import type { ConnectionEnd } from '../request-observer.ts';
 import { ClientTracker, precedesLogin } from '../clients/client-tracker.ts';
 import { LargeFrameError, OldVersionError } from '../dispatch.ts';
@@ -35,10 +35,8 @@ import { RequestPipeline } from './request-pipeline.ts';
 import { endSpan, startSpan } from './request-span.ts';
 import { ResponseSender } from './response-sender.ts';
 import type { SaslListener, SaslSession } from './sasl-session.ts';
-import { type ClientKey, clientKey } from '../../budget/client-key.ts';
-import type { ResponseRoom } from '../../host/replication/read/response-room.ts';
-import { type RequestingConnection, waitingCost } from './request-memory.ts';
-import { UnsentAccount } from './unsent-account.ts';
+import { ConnectionMemory } from './connection-memory.ts';
+import { waitingCost } from './request-memory.ts';
 import { LargeFrame } from './large-frame.ts';
 import { isUnansweredProduce } from './unanswered-produce.ts';
 
@@ -61,7 +59,7 @@ const boundsOf = ({ budget, requestBytesMax }: ConnectionServices): FrameBounds 
   frameBytesMax: requestBytesMax,
 });
 
-export class Connection implements StreamHandler, ConnectionInfo, RequestingConnection {
+export class Connection implements StreamHandler, ConnectionInfo {
   readonly id: number;
   readonly listenerName: string;
   readonly remoteAddress: string;
@@ -69,12 +67,8 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
   principal: Principal = anonymous;
   certificateId: string | undefined;
   readonly sasl: SaslSession | undefined;
+  readonly memory: ConnectionMemory;
   isFollower = false;
-  waitingBytes = 0;
-  /** That of the latest request. */
-  #clientId: string | null | undefined;
-  #unsent: UnsentAccount | undefined;
-  #smallBuffer: Uint8Array | undefined;
   #clientSoftware = '';
   readonly #stream: Stream;
   readonly #services: ConnectionServices;
@@ -128,17 +122,22 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
       services.throttling &&
       new ConnectionThrottle(
         services.throttling,
-        () => this.#proceed(),
+        () => this.proceed(),
         (ms) => this.#tracker?.onPaused(ms),
       );
-    this.#smallBuffer = services.requests?.readSizes.bufferFor(this, false);
     this.#pipeline = new RequestPipeline(services.limits);
+    this.memory = new ConnectionMemory(this, {
+      stream,
+      services,
+      assembler: this.#assembler,
+      pipeline: this.#pipeline,
+    });
     this.#sender = new ResponseSender({
       stream,
       dispatcher: services.dispatcher,
       writers: services.writers,
-      account: () => (this.isFollower ? undefined : this.#account()),
-      onSent: () => this.#proceed(),
+      account: () => (this.isFollower ? undefined : this.memory.unsentAccount()),
+      onSent: () => this.proceed(),
       onEncoded: (request, bytes) => this.#onEncodedLater(request, bytes),
       onError: (error) => this.#onError(error),
     });
@@ -172,6 +171,12 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     return this.#waitsForBroker() ? 0 : this.#services.clock.monotonic() - this.#activeAt;
   }
 
+  /** Infinity unless the broker waits for the rest of a frame. */
+  get silentSince(): number {
+    const { pendingBytes, isBlocked } = this.#assembler;
+    return pendingBytes === 0 || isBlocked || this.#paused ? Infinity : this.#activeAt;
+  }
+
   /** A connection is not read while it waits in the queue for logins. */
   setQueued(isQueued: boolean): void {
     this.#isQueued = isQueued;
@@ -192,47 +197,6 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     this.#assembler.setBounds(boundsOf(this.#services));
   }
 
-  // Memory
-
-  get clientKey(): ClientKey {
-    return clientKey(this.remoteAddress, this.principal.name, this.#clientId);
-  }
-
-  get receivedBytes(): number {
-    return this.#assembler.pendingBytes;
-  }
-
-  get silentSince(): number {
-    return this.receivedBytes === 0 || this.#assembler.isBlocked || this.#paused ? Infinity : this.#activeAt;
-  }
-
-  get grantBytes(): number | undefined {
-    return this.#services.responses?.grantBytes;
-  }
-
-  roomFor(request: Pick<RequestContext, 'afterSend'>): ResponseRoom | undefined {
-    return this.#services.responses?.roomFor(this.#account()!, request);
-  }
-
-  #account(): UnsentAccount | undefined {
-    const { responses } = this.#services;
-    return (this.#unsent ??= responses && new UnsentAccount(this, this.#stream, responses));
-  }
-
-  endWait(receivedBefore: number): void {
-    const { latest } = this.#pipeline;
-    if (latest !== undefined && latest.receivedAt < receivedBefore) latest.respondNow?.();
-  }
-
-  retry(): void {
-    this.#proceed();
-  }
-
-  closeFrozen(reason: string): void {
-    this.#stream.dropKernelBytes?.();
-    this.#refuse(reason);
-  }
-
   // StreamHandler
 
   onSecure(user: string | undefined, alternativeNames = ''): void {
@@ -242,22 +206,21 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
       this.certificateId !== undefined &&
       this.#services.certificateIds?.().includes(this.certificateId) !== true
     )
-      return this.#refuse(`the certificate of ${user} is revoked`);
+      return this.refuse(`the certificate of ${user} is revoked`);
     if (user !== undefined) this.principal = userPrincipal(user);
   }
 
   nextBuffer(isCopy?: boolean): Uint8Array | undefined {
     const own = this.#assembler.nextBuffer();
     // A stream may copy when it is resumed, while another connection still has its bytes in the small buffer.
-    return isCopy === true ? own : (own ?? this.#smallBuffer ?? this.#services.requests?.smallBuffer);
+    return isCopy === true ? own : (own ?? this.memory.smallBuffer ?? this.#services.requests?.smallBuffer);
   }
 
   onBytes(bytes: Uint8Array): void {
     if (this.#closed || this.#ending) return;
     const now = this.#services.clock.monotonic();
     this.#activeAt = now;
-    if (bytes.length === this.#smallBuffer?.length)
-      this.#smallBuffer = this.#services.requests?.readSizes.bufferFor(this, true);
+    if (bytes.length === this.memory.smallBuffer?.length) this.memory.onSmallBufferFull();
     if (this.#assembler.pendingBytes === 0) this.#frameBeganAt = now;
     this.#receive(now, () => this.#assembler.receive(bytes));
   }
@@ -300,7 +263,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     if (
       requests?.isTight === true &&
       this.#large === undefined &&
-      !requests.mayStart(this, route?.api.key, frame)
+      !requests.mayStart(this.memory, route?.api.key, frame)
     )
       return false;
     if (this.throttle?.mayBegin() === false) return false;
@@ -313,7 +276,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     request.client = this.#tracker?.onRequest(request);
     if (this.#services.tracer !== undefined) startSpan(this.#services.tracer, request);
     this.#pipeline.start(request);
-    this.#clientId = request.clientId;
+    this.memory.clientId = request.clientId;
     this.#isUsed ||= request.route.api.key !== apiKey.ApiVersions;
     const answer = this.#settle(request, () => this.#services.dispatcher.handle(request));
     this.throttle?.onHandled(request);
@@ -338,12 +301,9 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
       if (!(error instanceof LargeFrameError)) throw error;
     }
     this.#large = new LargeFrame(frame, dispatcher, this.#activeAt);
-    const key = dispatcher.route(frame)?.api.key;
-    const cost = waitingCost(key, frame.end - frame.start);
-    this.#services.requests?.add(this, key, cost);
-    this.#large.onRelease = () => this.#services.requests?.add(this, key, -cost);
+    this.#large.onRelease = this.memory.chargeFrame(frame);
     this.#large.decode(this).then(
-      () => this.#proceed(),
+      () => this.proceed(),
       (error: unknown) => this.#onError(error),
     );
     return undefined;
@@ -402,7 +362,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
       this.#awaitsAdmission = true;
       admission.onAllowed(() => {
         this.#awaitsAdmission = false;
-        this.#proceed();
+        this.proceed();
       });
     }
     return false;
@@ -410,7 +370,8 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
 
   #await(request: InFlightRequest, answer: Promise<object | undefined>): void {
     request.waitingCost = this.isFollower ? 0 : waitingCost(request.apiKey, request.bytes);
-    if (request.waitingCost > 0) this.#services.requests?.add(this, request.apiKey, request.waitingCost);
+    if (request.waitingCost > 0)
+      this.#services.requests?.add(this.memory, request.apiKey, request.waitingCost);
     answer.then(
       (value) => this.#answerLater(request, () => value),
       (error: unknown) => this.#answerLater(request, () => this.#services.dispatcher.fail(request, error)),
@@ -418,7 +379,8 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
   }
 
   #answerLater(request: InFlightRequest, answer: () => object | undefined): void {
-    if (request.waitingCost > 0) this.#services.requests?.add(this, request.apiKey, -request.waitingCost);
+    if (request.waitingCost > 0)
+      this.#services.requests?.add(this.memory, request.apiKey, -request.waitingCost);
     try {
       const value = this.#settle(request, answer);
       if (this.#closed) return this.#pipeline.answer(request, undefined);
@@ -487,7 +449,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     if (this.#closed) return;
     this.#sender.flush();
     if (error instanceof OldVersionError) this.#tracker?.onRefusedVersion(error, this.#activeAt);
-    if (error instanceof ProtocolError) return this.#refuse(error.message);
+    if (error instanceof ProtocolError) return this.refuse(error.message);
     this.#services.log.error('connection closed after an unexpected error', { error, ...this.#logFields() });
     this.#close('error');
   }
@@ -498,7 +460,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     if (this.#closed) return;
     this.#activeAt = this.#services.clock.monotonic();
     this.#sender.flush();
-    this.#proceed();
+    this.proceed();
   }
 
   #onRoom(): void {
@@ -506,7 +468,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
   }
 
   /** Retries after a condition that blocked requests may have changed. */
-  #proceed(): void {
+  proceed(): void {
     if (this.#closed || this.#receiving) return;
     if (this.#ending) return this.#finishEnding();
     if (this.#assembler.isBlocked) {
@@ -550,7 +512,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
   sweep(now: MonotonicMs): void {
     if (this.#closed) return;
     const { idleMs, limits } = this.#services;
-    if (this.#unsent !== undefined && this.#unsent.heldBytes > 0) this.#unsent.measure();
+    this.memory.measureUnsent();
     const queuedBytes = this.#stream.queuedBytes();
     if (queuedBytes < this.#queuedBytesSeen) this.#activeAt = now;
     this.#queuedBytesSeen = queuedBytes;
@@ -559,7 +521,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
       if (quietMs >= limits.lingerMs) this.#close(this.#endReason);
       return;
     }
-    if (this.#isFrameLate(now)) return this.#refuse('a request was not received completely in time');
+    if (this.#isFrameLate(now)) return this.refuse('a request was not received completely in time');
     if (idleMs >= 0 && quietMs >= idleMs && !this.#waitsForBroker()) this.#close('idle');
   }
 
@@ -577,7 +539,7 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
   }
 
   /** Closes the connection without a response and logs the reason. */
-  #refuse(reason: string): void {
+  refuse(reason: string): void {
     this.#services.log.warn('connection closed by the broker', { reason, ...this.#logFields() });
     this.#close('refused');
   }
@@ -617,12 +579,12 @@ export class Connection implements StreamHandler, ConnectionInfo, RequestingConn
     this.throttle?.close();
     this.#tracker?.close();
     this.#assembler.close();
-    this.#services.requests?.readSizes.remove(this);
+    this.memory.closeReads();
     this.#releaseLarge();
     this.sasl?.close();
     this.#pipeline.abandon();
     this.#sender.close();
-    if (this.#unsent !== undefined) this.#services.responses?.close(this.#unsent);
+    this.memory.closeUnsent();
     for (const callback of this.#whenClosed ?? []) callback();
     this.#services.observer.onConnectionEnd(this.listenerName, reason);
     this.#onGone(this);

@@ -154,7 +154,7 @@ export class FetchHandler {
         reader: follower !== undefined ? 'follower' : committedOnly(request) ? 'committed' : 'uncommitted',
         passesBarrier: isCopy,
         consumerReads: follower !== undefined || isCopy || readsBatchOfEach ? undefined : reads,
-        room: follower === undefined ? context.connection.roomFor?.(context) : undefined,
+        room: follower === undefined ? context.connection.memory?.roomFor(context) : undefined,
         takesFileRanges: context.connection.sendsFiles === true && !readsBatchOfEach,
       },
       this.#dependencies,

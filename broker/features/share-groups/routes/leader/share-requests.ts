@@ -134,7 +134,7 @@ export class ShareRequests {
     const outcomes = await this.leader.shareFetch(session, request, {
       mayRead: this.#rightOf(context, 'Read'),
       maxBytes: Math.min(request.maxBytes, config().fetchMaxBytes),
-      room: context.connection.roomFor?.(context),
+      room: context.connection.memory?.roomFor(context),
       isExact: request.shareAcquireMode === acquireMode.recordLimit,
       onClose: (callback) => context.onClose(callback),
     });

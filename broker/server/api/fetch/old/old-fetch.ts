@@ -128,7 +128,11 @@ export class OldFetchHandler {
         for (const answer of ofTopic) answers.set(keyOf(topic, answer.partitionIndex), answer);
       const budget = new ResponseBudget(
         context.apiVersion,
-        Math.min(request.maxBytes, this.#dependencies.maxBytes(), context.connection.grantBytes ?? Infinity),
+        Math.min(
+          request.maxBytes,
+          this.#dependencies.maxBytes(),
+          context.connection.memory?.grantBytes ?? Infinity,
+        ),
         partitions.reduce((sum, { messages }) => sum + messages.length, 0),
       );
       const answerOf = ({ topic, position }: OldPartition): FetchResponsePartition =>

@@ -1,0 +1,116 @@
+// What one connection holds of the budgets for requests and responses, and how they take it back.
+// RequestMemory and ResponseMemory bound the sum over all connections.
+
+import type { FrameAssembler, Frame } from '../../../common/peer/frame-assembler.ts';
+import type { Stream } from '../../../common/port/network.ts';
+import { type ClientKey, clientKey } from '../../budget/client-key.ts';
+import type { ResponseRoom } from '../../host/replication/read/response-room.ts';
+import type { ConnectionInfo, RecordMemory, RequestContext } from '../request-context.ts';
+import type { ConnectionServices } from './connection-services.ts';
+import { type RequestingConnection, waitingCost } from './request-memory.ts';
+import type { RequestPipeline } from './request-pipeline.ts';
+import { UnsentAccount } from './unsent-account.ts';
+
+interface Owner extends Pick<ConnectionInfo, 'remoteAddress' | 'principal'> {
+  readonly silentSince: number;
+  proceed(): void;
+  refuse(reason: string): void;
+}
+
+interface ConnectionParts {
+  readonly stream: Stream;
+  readonly services: ConnectionServices;
+  readonly assembler: FrameAssembler;
+  readonly pipeline: RequestPipeline;
+}
+
+export class ConnectionMemory implements RequestingConnection, RecordMemory {
+  waitingBytes = 0;
+  /** That of the latest request. */
+  clientId: string | null | undefined;
+  /** Undefined if the connection may read into the large buffer of the network. */
+  smallBuffer: Uint8Array | undefined;
+  readonly #owner: Owner;
+  readonly #stream: Stream;
+  readonly #services: ConnectionServices;
+  readonly #assembler: FrameAssembler;
+  readonly #pipeline: RequestPipeline;
+  #unsent: UnsentAccount | undefined;
+
+  constructor(owner: Owner, { stream, services, assembler, pipeline }: ConnectionParts) {
+    this.#owner = owner;
+    this.#stream = stream;
+    this.#services = services;
+    this.#assembler = assembler;
+    this.#pipeline = pipeline;
+    this.smallBuffer = services.requests?.readSizes.bufferFor(this, false);
+  }
+
+  get clientKey(): ClientKey {
+    return clientKey(this.#owner.remoteAddress, this.#owner.principal.name, this.clientId);
+  }
+
+  closeFrozen(reason: string): void {
+    this.#stream.dropKernelBytes?.();
+    this.#owner.refuse(reason);
+  }
+
+  // Requests
+
+  get receivedBytes(): number {
+    return this.#assembler.pendingBytes;
+  }
+
+  get silentSince(): number {
+    return this.#owner.silentSince;
+  }
+
+  onSmallBufferFull(): void {
+    this.smallBuffer = this.#services.requests?.readSizes.bufferFor(this, true);
+  }
+
+  /** Charges a large frame while it is decoded. The result releases it. */
+  chargeFrame(frame: Frame): () => void {
+    const { dispatcher, requests } = this.#services;
+    const key = dispatcher.route(frame)?.api.key;
+    const cost = waitingCost(key, frame.end - frame.start);
+    requests?.add(this, key, cost);
+    return () => requests?.add(this, key, -cost);
+  }
+
+  endWait(receivedBefore: number): void {
+    const { latest } = this.#pipeline;
+    if (latest !== undefined && latest.receivedAt < receivedBefore) latest.respondNow?.();
+  }
+
+  retry(): void {
+    this.#owner.proceed();
+  }
+
+  closeReads(): void {
+    this.#services.requests?.readSizes.remove(this);
+  }
+
+  // Responses
+
+  get grantBytes(): number | undefined {
+    return this.#services.responses?.grantBytes;
+  }
+
+  roomFor(request: Pick<RequestContext, 'afterSend'>): ResponseRoom | undefined {
+    return this.#services.responses?.roomFor(this.unsentAccount()!, request);
+  }
+
+  unsentAccount(): UnsentAccount | undefined {
+    const { responses } = this.#services;
+    return (this.#unsent ??= responses && new UnsentAccount(this, this.#stream, responses));
+  }
+
+  measureUnsent(): void {
+    if (this.#unsent !== undefined && this.#unsent.heldBytes > 0) this.#unsent.measure();
+  }
+
+  closeUnsent(): void {
+    if (this.#unsent !== undefined) this.#services.responses?.close(this.#unsent);
+  }
+}
