@@ -86,6 +86,16 @@ function knownPartitions(image: MetadataImage, configs: ConfigCache): OpenStoreO
   };
 }
 
+function tailCacheOf(pool: ChunkPool, bytesMax: number): TailCache {
+  return new TailCache({
+    pool,
+    bytesMax: Math.max(limits.tailSmallBytesMax, bytesMax),
+    smallBytesMax: limits.tailSmallBytesMax,
+    copyBytesMax: limits.tailCopyBytesMax,
+    appendChunkBytes: limits.tailAppendChunkBytes,
+  });
+}
+
 /** Rejects with WalDamagedError, DamagedLogError and DiskError. */
 export async function openPartitionLogs(options: PartitionLogsOptions): Promise<PartitionLogs> {
   const { ports, directory, image, configs, removed, onWalFailure } = options;
@@ -114,13 +124,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
       onWalFailure?.(error);
     },
   });
-  const tail = new TailCache({
-    pool,
-    bytesMax: Math.max(limits.tailSmallBytesMax, table.caches.tail),
-    smallBytesMax: limits.tailSmallBytesMax,
-    copyBytesMax: limits.tailCopyBytesMax,
-    appendChunkBytes: limits.tailAppendChunkBytes,
-  });
+  const tail = tailCacheOf(pool, table.caches.tail);
   const files = new FilePool(disk, table.files.segments, new IndexPages({ bytesMax: table.caches.indexes }));
   files.clock = clock;
   const budget = ports.timers?.budget ?? unlimitedBudget;
