@@ -2,12 +2,22 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { describeUserScramCredentialsApi } from '../../common/protocol/generated/describe-user-scram-credentials.ts';
+import { listConfigResourcesApi } from '../../common/protocol/generated/list-config-resources.ts';
 import { listGroupsApi, listGroupsRequest } from '../../common/protocol/generated/list-groups.ts';
-import { offsetFetchApi, offsetFetchRequest } from '../../common/protocol/generated/offset-fetch.ts';
+import {
+  offsetFetchApi,
+  type OffsetFetchRequest,
+  offsetFetchRequest,
+} from '../../common/protocol/generated/offset-fetch.ts';
 import { Endpoint, encodeRequest, type MemoryStream } from '../../test/support/server/endpoint.ts';
+import { emptyImage } from '../core/metadata/image.ts';
+import type { AdminDependencies } from './api/admin-dependencies.ts';
+import { listConfigResourcesRoute } from './api/configs/list-config-resources.ts';
 import type { GroupDependencies } from './api/groups/group-dependencies.ts';
 import { listGroupsRoute } from './api/groups/list-groups.ts';
 import { offsetFetchRoute } from './api/groups/offset-fetch.ts';
+import { describeUserScramCredentialsRoute } from './api/security/describe-user-scram-credentials.ts';
 
 const listFrame = encodeRequest({
   api: listGroupsApi,
@@ -15,7 +25,7 @@ const listFrame = encodeRequest({
   correlationId: 1,
   body: listGroupsRequest(),
 });
-const offsetsFrame = (groupId: string, topics: [] | null): Uint8Array =>
+const offsetsFrame = (groupId: string, topics: OffsetFetchRequest['topics']): Uint8Array =>
   encodeRequest({
     api: offsetFetchApi,
     version: 7,
@@ -47,8 +57,19 @@ function setUp() {
     },
     inTurns: (items: unknown[], one: (item: unknown) => Promise<unknown>) => Promise.all(items.map(one)),
   };
-  const dependencies = { groups } as unknown as GroupDependencies;
-  const endpoint = new Endpoint({ routes: [listGroupsRoute(dependencies), offsetFetchRoute(dependencies)] });
+  const image = () => {
+    counts.built++;
+    return emptyImage;
+  };
+  const dependencies = { groups, metadata: { image } } as unknown as GroupDependencies & AdminDependencies;
+  const endpoint = new Endpoint({
+    routes: [
+      listGroupsRoute(dependencies),
+      offsetFetchRoute(dependencies),
+      describeUserScramCredentialsRoute(dependencies),
+      listConfigResourcesRoute(dependencies),
+    ],
+  });
   const send = (frame: Uint8Array, count = 1) =>
     Array.from({ length: count }, () => {
       const { stream, connection } = endpoint.connect();
@@ -85,3 +106,32 @@ test('listings of a stalled group wait unbuilt, and hold back neither consumers 
   await settle();
   assert.deepEqual([counts.built, answered()], [32, 32]);
 });
+
+const manyPartitions = Array.from({ length: 300 }, (_, index) => index);
+
+for (const [kind, frame] of Object.entries({
+  'the offsets of many named partitions': offsetsFrame(
+    'other',
+    ['a', 'b'].map((name) => ({ name, partitionIndexes: manyPartitions })),
+  ),
+  'all users': encodeRequest({
+    api: describeUserScramCredentialsApi,
+    version: 0,
+    correlationId: 1,
+    body: { users: null },
+  }),
+  'all resources with settings': encodeRequest({
+    api: listConfigResourcesApi,
+    version: 1,
+    correlationId: 1,
+    body: { resourceTypes: [2] },
+  }),
+}))
+  test(`requests for ${kind} take turns too`, async () => {
+    const { counts, answered, send, settle } = setUp();
+    send(offsetsFrame('stalled', null), 4);
+    send(frame, 10);
+    assert.equal(counts.built, 4);
+    await settle();
+    assert.equal(answered(), 10);
+  });

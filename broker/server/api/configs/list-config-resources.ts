@@ -25,6 +25,7 @@ export function listConfigResourcesRoute({ metadata }: Pick<AdminDependencies, '
     guard: (guards) => guards.onCluster('DescribeConfigs'),
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: () => 'resources',
     handle({ resourceTypes }, { apiVersion }) {
       const wanted =
         apiVersion === 0 ? [clientMetrics] : resourceTypes.length === 0 ? allTypes : resourceTypes;

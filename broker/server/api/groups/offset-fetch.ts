@@ -23,6 +23,7 @@ import {
   type OffsetFetchResponseTopic,
 } from '../../../../common/protocol/generated/offset-fetch.ts';
 import { topicIdsVersion, topicNameOf, type GroupDependencies } from './group-dependencies.ts';
+import { stepsAtOnce } from '../../request-slicer.ts';
 import { route, type AnyRoute } from '../../route.ts';
 
 const wholeErrorVersion = 2;
@@ -34,7 +35,7 @@ export function offsetFetchRoute(dependencies: GroupDependencies): AnyRoute {
     guard: (guards) => guards.offsetFetch(severalGroupsVersion, withoutOffset),
     quota: { kind: 'request' },
     isWrite: false,
-    listingOf: (request) => [request, ...request.groups].find(({ topics }) => topics === null)?.groupId,
+    listingOf,
     async handle(request, { apiVersion }) {
       const groups = await dependencies.groups.inTurns(groupsOf(request, apiVersion), (group) =>
         fetchGroup(dependencies, group, { apiVersion, requireStable: request.requireStable }),
@@ -50,6 +51,16 @@ export function offsetFetchRoute(dependencies: GroupDependencies): AnyRoute {
         apiVersion,
       ),
   });
+}
+
+/** A named partition has 4 bytes in the request, so many of them are like a request for all. */
+function listingOf(request: OffsetFetchRequest): string | undefined {
+  let partitions = 0;
+  for (const { groupId, topics } of [request, ...request.groups]) {
+    for (const { partitionIndexes } of topics ?? []) partitions += partitionIndexes.length;
+    if (topics === null || partitions > stepsAtOnce) return groupId;
+  }
+  return undefined;
 }
 
 function groupsOf(request: OffsetFetchRequest, version: number): readonly OffsetFetchRequestGroup[] {

@@ -17,6 +17,7 @@ export function describeUserScramCredentialsRoute({
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: () => 'users',
     handle: ({ users }) => {
       const known = Map.groupBy(scramCredentialsIn(metadata.image().keyed), ({ name }) => name);
       const names = users === null || users.length === 0 ? known.keys() : users.map(({ name }) => name);
