@@ -21,12 +21,19 @@ const newGroup = ({ groups, consumers, shares }: FullGroupView, { groupId }: { g
 
 const estimates: Estimates = {
   commit(view, command) {
+    const { groupId: group, transaction } = command;
     let bytes = newGroup(view, command);
     for (const { name, partitions } of command.topics)
       for (const { partition, metadata } of partitions) {
-        const known = view.offsets.get(command.groupId, name, partition);
+        const known = view.offsets.get(group, name, partition);
         const before = known === undefined ? 0 : itemBytes.offset + known.metadata.length;
         bytes += jump(before, itemBytes.offset + (metadata?.length ?? 0));
+        // One pending offset of a partition is usual work. Abandoned transactions pile up more.
+        if (
+          transaction &&
+          view.pending.isPendingOnlyForOthers({ group, topic: name, partition }, transaction.producerId)
+        )
+          bytes += itemBytes.pendingOffset + before;
       }
     return bytes;
   },

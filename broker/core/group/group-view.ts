@@ -38,7 +38,10 @@ export interface GroupView<Share extends ShareGroupOutline = ShareGroupOutline> 
   /** The last epochs of share groups that were deleted recently. */
   readonly deletedShares: ReadonlyMap<string, number>;
   readonly offsets: Pick<CommittedOffsets, 'get' | 'topics' | 'groupIds' | 'has'>;
-  readonly pending: Pick<PendingOffsets, 'isPending' | 'hasGroup' | 'records' | 'recordsInOrder'>;
+  readonly pending: Pick<
+    PendingOffsets,
+    'isPending' | 'isPendingOnlyForOthers' | 'hasGroup' | 'records' | 'recordsInOrder'
+  >;
   readonly deadlines: Pick<Deadlines, 'next' | 'due' | 'get'>;
   /** The time at which this coordinator began to serve. */
   readonly loadedAtMs: number;

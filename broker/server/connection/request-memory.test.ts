@@ -8,6 +8,11 @@ import { TcpStream } from '../../../common/os/tcp-stream.ts';
 import { fetchApi, fetchResponse } from '../../../common/protocol/generated/fetch.ts';
 import { offsetCommitApi, offsetCommitResponse } from '../../../common/protocol/generated/offset-commit.ts';
 import { produceApi, produceResponse } from '../../../common/protocol/generated/produce.ts';
+import {
+  txnOffsetCommitApi,
+  txnOffsetCommitRequest,
+  txnOffsetCommitResponse,
+} from '../../../common/protocol/generated/txn-offset-commit.ts';
 import { Endpoint } from '../../../test/support/server/endpoint.ts';
 import { requestBody, requestFrame } from '../../../test/support/wire/request-frame.ts';
 import { fetchOf, offsetCommitOf, produceOf } from '../../../test/support/wire/requests.ts';
@@ -42,6 +47,7 @@ function setUp(limit: number) {
     routes: [
       route(produceApi, waiting(produceResponse({}))),
       route(fetchApi, waiting(fetchResponse({}))),
+      route(txnOffsetCommitApi, waiting(txnOffsetCommitResponse({}))),
       route(offsetCommitApi, { ...waiting(offsetCommitResponse({})), overlaps: true }),
     ],
   });
@@ -106,22 +112,29 @@ test('a delayed producer gets its turn before the next request of a busy one', a
   );
 });
 
-function commitFrame(partitions: number, clientId: string): Uint8Array {
+function commitFrame(partitions: number, clientId: string, isTransactional = false): Uint8Array {
   const request = offsetCommitOf({
     groupId: 'g',
     topic: 't',
     offsets: Array.from({ length: partitions }, () => 1),
   });
+  if (isTransactional) {
+    const body = requestBody(txnOffsetCommitApi, 3, txnOffsetCommitRequest({ topics: request.topics }));
+    return requestFrame(txnOffsetCommitApi, 3, body, { clientId });
+  }
   return requestFrame(offsetCommitApi, 8, requestBody(offsetCommitApi, 8, request), { clientId });
 }
 
-for (const { partitions, connections, each } of [
+for (const { partitions, connections, each, isTransactional = false } of [
   { partitions: 50, connections: 10, each: 20 },
   { partitions: 500, connections: 60, each: 1 },
+  { partitions: 400, connections: 60, each: 1, isTransactional: true },
 ])
   test(`a flood of commits with ${partitions} partitions waits, and other clients pass it`, async () => {
     const { endpoint, budget, started } = setUp(4 * mib);
-    const frames = Buffer.concat(Array.from({ length: each }, () => commitFrame(partitions, 'flood')));
+    const frames = Buffer.concat(
+      Array.from({ length: each }, () => commitFrame(partitions, 'flood', isTransactional)),
+    );
     for (let count = 0; count < connections; count++) endpoint.connect().stream.deliver(frames);
     assert.ok(started.length * partitions <= 2_000, `${started.length} commits have started`);
     endpoint.connect().stream.deliver(commitFrame(10, 'consumer'));

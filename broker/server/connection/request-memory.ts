@@ -39,10 +39,12 @@ export interface RequestingConnection extends ChargedConnection {
   retry(): void;
 }
 
+const commitKeys = new Set<number | undefined>([apiKey.OffsetCommit, apiKey.TxnOffsetCommit]);
+
 /** Returns 0 for a request that is not counted. */
 export function waitingCost(key: number | undefined, frameBytes: number): number {
   if (key === apiKey.Produce) return frameBytes + produceOverheadBytes;
-  if (key === apiKey.OffsetCommit) return frameBytes * commitFactor + commitOverheadBytes;
+  if (commitKeys.has(key)) return frameBytes * commitFactor + commitOverheadBytes;
   return key === apiKey.Fetch && frameBytes * fetchFactor > smallRequestBytes ? frameBytes * fetchFactor : 0;
 }
 
@@ -98,7 +100,7 @@ export class RequestMemory {
   add(connection: RequestingConnection, key: number | undefined, cost: number): void {
     connection.waitingBytes += cost;
     if (key === apiKey.Produce) this.#produceBytes += cost;
-    else if (key === apiKey.OffsetCommit) this.#commitBytes += cost;
+    else if (commitKeys.has(key)) this.#commitBytes += cost;
     else this.#fetchBytes += cost;
     if (cost > 0) this.#budget.charge(cost);
     else this.#budget.release(-cost);
@@ -133,9 +135,9 @@ export class RequestMemory {
     const cost = waitingCost(key, frame.end - frame.start);
     if (cost === 0) return true;
     const { limit } = this.#budget;
-    if (key === apiKey.OffsetCommit && waitingBytes > 0) return this.#commitBytes < limit / 16;
+    if (commitKeys.has(key) && waitingBytes > 0) return this.#commitBytes < limit / 16;
     if (waitingBytes + cost <= smallRequestBytes) return true;
-    if (key === apiKey.OffsetCommit) return this.#commitBytes < limit / 8;
+    if (commitKeys.has(key)) return this.#commitBytes < limit / 8;
     if (key === apiKey.Produce) return this.#produceBytes < limit / (waitingBytes > 0 ? 4 : 2);
     return this.#fetchBytes < limit / 4 || isFollowerFetch(frame.bytes.subarray(frame.start, frame.end));
   }

@@ -20,6 +20,7 @@ import {
   shareGroupHeartbeatRequest,
 } from '../../../common/protocol/generated/share-group-heartbeat.ts';
 import { RawClient } from '../../support/wire/raw-client.ts';
+import { RawProducer } from '../../support/wire/raw-producer.ts';
 import { anybody, assertFails, registration } from '../registry/registry-fixture.ts';
 import { orders, ScriptedCluster } from '../scenario/scripted-cluster.ts';
 import { QueueFixture } from '../share-stories/queue-fixture.ts';
@@ -56,11 +57,15 @@ class LeakCluster extends ScriptedCluster {
     return this.partitions('__consumer_offsets')[0]?.leader ?? 1;
   }
 
-  #clientAt(host: number): RawClient {
+  /** Its requests go to the coordinator of transactions. */
+  newTransactionClient(): RawClient {
+    return this.#clientAt(9, () => this.partitions('__transaction_state')[0]?.leader ?? 1);
+  }
+
+  #clientAt(host: number, broker = (): number => this.coordinator): RawClient {
     const { ports } = this.newMachine(host);
     return new RawClient(
-      (api, version, request) =>
-        askBroker(ports, this.machine(this.coordinator).address, { api, version, request }),
+      (api, version, request) => askBroker(ports, this.machine(broker()).address, { api, version, request }),
       ports.timers,
     );
   }
@@ -218,4 +223,21 @@ test('leaked share sessions are refused, and their end releases the budget', () 
     for (const one of [first, ...leaked]) one.disconnect();
     await fixture.sleep(1_000);
     assert.ok(budget.used < used);
+  }));
+
+test('abandoned transactions cannot pile up offsets of one partition, and an open one goes on', () =>
+  LeakCluster.play(async (cluster) => {
+    const transactions = cluster.newTransactionClient();
+    const commits: (() => Promise<string>)[] = [];
+    await leakUntilRefused(cluster, async (client, id) => {
+      const producer = new RawProducer(transactions, id);
+      await producer.findCoordinator();
+      const identity = await producer.init({ timeoutMs: 900_000 });
+      commits.push(() =>
+        new RawProducer(client, id).commitOffset(identity, { groupId: 'old', topic: orders, offset: 2 }),
+      );
+      return commits.at(-1)!();
+    });
+    assert.ok(cluster.broker(cluster.coordinator).budgets.groups.room > 0);
+    assert.equal(await commits[0]!(), 'NONE');
   }));

@@ -30,6 +30,10 @@ export class PendingOffsets {
     return this.#writers.size > 0 && this.#writers.has(textOf(key));
   }
 
+  isPendingOnlyForOthers(key: OffsetCommitKey, producerId: number): boolean {
+    return this.#writers.get(textOf(key))?.has(producerId) === false;
+  }
+
   hasGroup(groupId: string): boolean {
     return this.#counts.has(groupId);
   }
