@@ -29,7 +29,7 @@ const meanings: Readonly<Record<Exclude<BudgetKind, 'descriptors'>, readonly [st
   schemas: ['The schema registry', 'New schemas get HTTP status 500'],
   topics: [
     'Topics, with about 4 KiB each and 5.5 KiB for each replica',
-    'Topics are not created automatically: UNKNOWN_TOPIC_OR_PARTITION. At half of the memory, CreateTopics gets POLICY_VIOLATION',
+    'Topics are not created automatically: UNKNOWN_TOPIC_OR_PARTITION. When all state takes half of the memory, CreateTopics and CreatePartitions get POLICY_VIOLATION',
   ],
   compaction: ['The keys of a pass', 'Compaction needs more passes'],
   conversions: ['Records in the formats of old clients', 'Old clients wait'],

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 import { ampleLimits, budgetTable } from '../../../broker/budget/budget-table.ts';
 import { budgetsText } from '../../../cli/client/budgets.ts';
-import { createTopics, deleteTopics } from '../../../client/admin/admin.ts';
+import { createPartitions, createTopics, deleteTopics } from '../../../client/admin/admin.ts';
 import { describeBudgets } from '../../../client/admin/clients.ts';
 import { Connection } from '../../../client/connection.ts';
 import { zeroUuid } from '../../../common/base/uuid.ts';
@@ -53,11 +53,11 @@ test('a client that creates topics without end is refused and named, and another
   }, 120_000);
 });
 
-test('CreateTopics is refused at half of the memory, but still reports the topics that exist', () => {
+test('new topics and partitions are refused at half of the memory, and topics that exist are reported', () => {
   const three = new ClusterOfThree(1, ['caudal.topic.undelete.ms=0']);
   const named = new Set<unknown>();
   for (const machine of three.machines) {
-    machine.budgetTable = { ...budgetTable(), limits: { ...ampleLimits, memoryBytes: 40_000 } };
+    machine.budgetTable = { ...budgetTable(), limits: { ...ampleLimits, memoryBytes: 48_000 } };
     machine.logger = {
       ...silentLogger,
       warn: (_, fields) => void (fields?.['budget'] === 'topics' && named.add(fields['address'])),
@@ -76,6 +76,11 @@ test('CreateTopics is refused at half of the memory, but still reports the topic
     assert.match(await create('a', 'c'), /already exists.*\n.*half of the memory/);
     assert.equal(named.size, 1);
     await deleteTopics(three.client.cluster, ['a']);
+    const grow = async (count: number): Promise<string> =>
+      (await createPartitions(three.client.cluster, new Map([['b', count]])))[0]!.error?.message ?? 'grown';
+    assert.match(await grow(4), /half of the memory/);
     assert.equal(await create('c'), 'created');
+    await deleteTopics(three.client.cluster, ['c']);
+    assert.equal(await grow(2), 'grown');
   }, 120_000);
 });
