@@ -234,7 +234,7 @@ export const mutants: readonly PlantedBug[] = [
     name: 'a broker that was removed does not register again',
     file: life,
     find: 'this.#isRegistered = false; return 0;',
-    replace: 'return 0;',
+    replace: 'return this.#reporter.intervalMs;',
     expects: /the broker is active again/,
     words: ['removalByMistake'],
   },

@@ -143,6 +143,12 @@ export async function outdatedSurvivor({ cluster, client }: Actors): Promise<voi
   cluster.kill(2);
   await cluster.until(() => cluster.isFenced(2));
   assert.equal(cluster.partition().leader, -1, 'a replica without the committed records does not lead');
+  // Even an unclean election waits while the quorum has heard broker 2 recently. So broker 3 returns later.
+  await cluster.world.sleep(10_000);
+  cluster.kill(3);
+  await cluster.start([3]);
+  await cluster.until(() => !cluster.isFenced(3));
+  assert.equal(cluster.partition().leader, -1, 'a replica without the committed records does not lead');
 }
 
 export async function commitWithoutFollower({ cluster, client, admin }: Actors): Promise<void> {

@@ -14,10 +14,10 @@ export interface OmittedCall extends HuntedBug {
 const lostAcknowledged = /but batches up to \d+ were acknowledged|the acknowledged batch at \d+ is missing/;
 const staleRecord = /has a value that was never written/;
 const lostKey = /is missing; offsets below \d+ may have been cleaned/;
-const raisedStart = /but no operation has set more than/;
+const repeatedOffsets = /offset \d+ follows \d+/;
 // With these four, the start itself notices the loss and refuses the partition.
 const lostCheckpointed =
-  /the segment before it ends early|it ends at \d+, but records up to offset \d+ were durable/;
+  /the segment before it ends early|it ends at \d+, but records up to offset \d+ were durable|offsets from \d+ to \d+ were durable/;
 const lostFirstSegment = /is the first segment, but the log starts at/;
 const lostFolder = /its folder is missing, but records up to offset \d+ were durable/;
 const gapBeforeWal = /it ends at \d+, the write-ahead log goes on at/;
@@ -38,7 +38,6 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: "this.acksAfter === 'write' ? this.log.writtenOffset : this.durableOffset",
     replace: 'this.log.writtenOffset',
     expects: lostAcknowledged,
-    seed: 3,
   },
   {
     name: 'copied records are acknowledged before a checkpoint has synced them',
@@ -46,7 +45,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: "this.acksAfter === 'write' ? this.log",
     replace: "this.acksAfter !== 'wal' ? this.log",
     expects: lostAcknowledged,
-    seed: 2,
+    seed: 3,
   },
   {
     name: 'copied records are acknowledged before the checkpoint that has synced them is complete',
@@ -55,7 +54,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     replace:
       "log.recoveryPoint = offset;\n    if (stored.acksAfter !== 'wal') stored.advanceDurable(offset);",
     expects: lostAcknowledged,
-    seed: 191,
+    seed: 186,
   },
   {
     name: 'a copied log returns to the write-ahead log with a gap after its checkpoint',
@@ -63,7 +62,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'if (read === undefined && log.recoveryPoint < log.writtenOffset) return false;',
     replace: '',
     expects: gapBeforeWal,
-    seed: 300135,
+    seed: 300133,
   },
   {
     name: 'a batch after a gap is in the write-ahead log',
@@ -71,7 +70,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'stored.skipOffsets();',
     replace: '',
     expects: gapBeforeWal,
-    seed: 5,
+    seed: 6,
   },
   {
     name: 'the former records of a restarted log return',
@@ -87,7 +86,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: '0 as Offset);\n        store.wal.startOffset(stored.walClient!, offset, onDurable);',
     replace: '0 as Offset, onDurable);',
     expects: /the log start offset decreased/,
-    seed: 17,
+    seed: 12,
   },
   {
     name: 'old segments return among those of a restarted log',
@@ -95,7 +94,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'truncatedTo > 0 && (!isLogged',
     replace: '(!isLogged',
     expects: staleRecord,
-    seed: 14,
+    words: ['restartedLog'],
   },
   {
     name: 'the tail is truncated too far',
@@ -104,7 +103,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     replace:
       'segment.truncate(start.position, start.offset);\n    recovery.options.context.files.use(segment.logPath);\n    recovery.scanned.truncate(1e15);',
     expects: lostCheckpointed,
-    seed: 14,
+    seed: 31,
   },
   {
     name: 'the tail is scanned without checksums',
@@ -119,9 +118,9 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     file: 'broker/log/checkpointer.ts',
     find: 'await this.sync(due, syncsInFlight);',
     replace:
-      'store.wal.release((topicId, partition) => this.#byId(topicId, partition)?.log.writtenOffset, walMark); await this.sync(due, syncsInFlight);',
+      'store.wal.release((topicId, partition) => store.byTopicId(topicId, partition)?.log.writtenOffset, walMark); await this.sync(due, syncsInFlight);',
     expects: anyOf(lostAcknowledged, gapBeforeWal),
-    seed: 100,
+    words: ['stalledCheckpoint'],
   },
   {
     name: 'new names in the data folder are not synced',
@@ -133,8 +132,8 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     name: 'a checkpoint is renamed before its content is durable',
     omits: 'sync',
     path: /^\/data\/[^/]+\.tmp$/,
-    expects: anyOf(lostAcknowledged, gapBeforeWal),
-    seed: 20,
+    expects: /the log start offset decreased/,
+    words: ['checkpointedStart'],
   },
   {
     name: 'directory entries of a partition folder are not synced',
@@ -148,14 +147,14 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'if (there?.baseOffset === baseOffset && there.crc === batchCrc(bytes, at))',
     replace: '',
     expects: lostAcknowledged,
-    seed: 16,
+    words: ['staleTail'],
   },
   {
     name: 'the marker of a clean shutdown is not removed at the next start',
     omits: 'remove',
     path: /\/\.kafka_cleanshutdown$/,
     expects: anyOf(lostAcknowledged, lostFirstSegment, gapBeforeWal),
-    seed: 90,
+    words: ['cutsAfterCleanStop'],
   },
   {
     name: 'the producer state is not rebuilt from the tail',
@@ -170,7 +169,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'named?.topicId === identity.topicId',
     replace: 'true',
     expects: lostCheckpointed,
-    seed: 20,
+    seed: 19,
   },
   {
     name: 'segments are deleted before the new log start offset is durable',
@@ -178,7 +177,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: "await this.#store.deleteRecordsBefore(stored, start, 'retention');",
     replace: '',
     expects: lostFirstSegment,
-    seed: 22,
+    seed: 21,
   },
   {
     name: 'a truncation is not in the write-ahead log',
@@ -194,6 +193,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'if (baseOffset >= limit) return;',
     replace: '',
     expects: anyOf(staleRecord, gapBeforeWal),
+    seed: 17,
   },
   {
     name: 'the records of a partition that has left the broker return with it',
@@ -201,6 +201,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: "entry.kind === 'truncate' ? entry.offset : 0",
     replace: "entry.kind === 'truncate' ? entry.offset : Infinity",
     expects: anyOf(staleRecord, gapBeforeWal),
+    seed: 32,
   },
   {
     name: 'write-ahead entries of the previous run are dropped before a checkpoint covers them',
@@ -208,7 +209,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'wal.resume()',
     replace: 'wal.reset()',
     expects: anyOf(lostAcknowledged, lostFirstSegment, gapBeforeWal),
-    seed: 2,
+    seed: 20,
   },
   {
     name: 'records that exist only in the page cache are served after a crash',
@@ -216,37 +217,38 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'await checkpointer.sync(unsynced, syncsInFlight);',
     replace: '',
     expects: anyOf(lostAcknowledged, gapBeforeWal),
-    seed: 257,
+    seed: 264,
   },
   {
     name: 'a compacted segment replaces others before its content is durable',
     omits: 'sync',
     path: /\.log\.cleaned$/,
     expects: lostKey,
+    words: ['cutSwap'],
   },
   {
     name: 'old segments are renamed before the name of the compacted one is durable',
     file: 'broker/log/segment/segment-swap.ts',
     find: "output.enter('.swap');\n  await disk.syncDirectory(log.directory);",
     replace: "output.enter('.swap');\n  await Promise.resolve();",
-    expects: anyOf(lostKey, raisedStart, lostCheckpointed, /has no segment, but offsets/),
-    seed: 1924,
+    expects: anyOf(lostKey, lostFirstSegment, lostCheckpointed),
+    words: ['cutSwap'],
   },
   {
     name: 'the old segments and the compacted one are renamed without a sync between',
     file: 'broker/log/segment/segment-swap.ts',
     find: "  await disk.syncDirectory(log.directory);\n  if (log.closed || output.removed) return old;\n  output.enter('');\n  await disk.syncDirectory(log.directory);",
     replace: "  output.enter('');\n  await Promise.resolve();",
-    expects: anyOf(lostKey, raisedStart, lostCheckpointed),
-    seed: 17363,
+    expects: repeatedOffsets,
+    words: ['cutSwap'],
   },
   {
     name: 'an interrupted swap is not finished',
     file: 'broker/log/recovery/segment-list.ts',
     find: 'await finishSwaps(context, names, mayEndAt)',
     replace: '(() => undefined as string | undefined)()',
-    expects: anyOf(lostKey, raisedStart, lostCheckpointed),
-    seed: 56,
+    expects: anyOf(lostKey, lostFirstSegment, lostCheckpointed),
+    words: ['cutSwap'],
   },
   {
     name: 'compaction cleans segments that a recovery scans',
@@ -254,7 +256,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'Math.min(facts.stableOffset, facts.recoverySegment)',
     replace: 'facts.stableOffset',
     expects: /ends within a batch/,
-    seed: 18_009,
+    seed: 18011,
   },
   {
     name: 'retention deletes a segment that is within the size limit',
@@ -262,6 +264,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'total - segment.bytes >=',
     replace: 'total >=',
     expects: /retention leaves only/,
+    seed: 17,
   },
   {
     name: 'a tombstone is removed before its deletion time',
@@ -269,7 +272,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'now < deletesAt',
     replace: 'now < 0',
     expects: lostKey,
-    seed: 1363,
+    words: ['twoCleanings'],
   },
   {
     name: 'the last batch of a producer is removed with its records',
@@ -277,7 +280,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: '|| this.#isLastOfProducer(batch)',
     replace: '',
     expects: /sequence of producer \d+/,
-    seed: 18528,
+    words: ['twoCleanings'],
   },
   {
     name: 'compaction removes the newest record of a key and keeps the others',
@@ -285,6 +288,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: '!newest.has(cursor, offset)',
     replace: 'newest.has(cursor, offset)',
     expects: lostKey,
+    words: ['twoCleanings'],
   },
   {
     name: 'records outside the dirty range count as outdated',
@@ -292,6 +296,6 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     find: 'if (first < this.#start || last >= this.#end) return false;',
     replace: 'if (first >= this.#start && last >= this.#end) return false;',
     expects: lostKey,
-    seed: 125,
+    words: ['twoCleanings'],
   },
 ];

@@ -159,7 +159,9 @@ export class PartitionModel {
 /** Splits a run of bytes into its batches. */
 export function splitBatches(bytes: Uint8Array): Uint8Array[] {
   const batches: Uint8Array[] = [];
-  for (let at = 0; at < bytes.length; at += batchBytes(bytes, at))
+  for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
+    if (batchBytes(bytes, at) <= 0) assert.fail(`the bytes at ${at} are no batch`);
     batches.push(bytes.slice(at, at + batchBytes(bytes, at)));
+  }
   return batches;
 }

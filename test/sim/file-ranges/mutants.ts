@@ -110,7 +110,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'isDense ?',
     replace: 'true ?',
     expects: /a range has a wrong summary/,
-    seed: 4,
+    seed: 5,
   },
   {
     name: 'a range has no lease',

@@ -11,7 +11,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'isPlainAdvance(before, after)',
     replace: 'before.point.epochs === after.point.epochs',
     expects: lost,
-    seed: 219,
+    seed: 77,
   },
   {
     name: 'a new log start is only in the journal',
@@ -51,7 +51,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'options.truncatedTo === 0',
     replace: 'true',
     expects: wrongProducers,
-    seed: 11,
+    seed: 45,
   },
   {
     name: 'a recovery skips the batches between the snapshot and the checkpoint',

@@ -17,7 +17,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'this.#unwritten.length = countEndedBelow(this.#unwritten, offset);',
     replace: '',
     expects: /consumers skip offset .* whose outcome is commit/,
-    seed: 5,
+    seed: 6,
   },
   {
     name: 'a start trusts aborted transactions behind its recovery point',
@@ -25,7 +25,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'segment.transactions.truncate(end);',
     replace: ';',
     expects: /consumers skip offset .* whose outcome is commit/,
-    seed: 161,
+    words: ['replacedAbort'],
   },
   {
     name: 'a list of aborted transactions is not compared with its checksum',
@@ -62,5 +62,6 @@ export const mutants: readonly PlantedBug[] = [
     find: 'if (batchBaseOffset(bytes, start) >= from) applyToProducers(producers, bytes, start);',
     replace: ';',
     expects: /consumers read the open transaction/,
+    seed: 5,
   },
 ];

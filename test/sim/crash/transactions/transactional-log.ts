@@ -193,6 +193,23 @@ class TransactionalLog {
     }
   }
 
+  /** Only the write-ahead log knows that the abort in the checkpoint is truncated. The next leader commits. */
+  async replaceAbort(): Promise<void> {
+    const follower = this.#follower;
+    const producer = { producerId: 1, producerEpoch: 0 };
+    const marker = { ...producer, coordinatorEpoch: 0 };
+    const attributes = attribute.transactional;
+    this.#append(batchOf([record(Uint8Array.of(1))], { ...producer, attributes, baseSequence: 0 }));
+    this.#append(encodeMarker({ ...marker, kind: 'abort' }, 0, crc32c));
+    follower.life.opened.store.endOfTurn();
+    await follower.checkpoint();
+    await follower.truncate(1);
+    follower.topics.get('t')!.epoch++;
+    // The segment stays truncated, and its list still has the abort.
+    await follower.kill();
+    this.#append(encodeMarker({ ...marker, kind: 'commit' }, 0, crc32c));
+  }
+
   async step(): Promise<void> {
     const follower = this.#follower;
     const roll = this.#prng.below(100);
@@ -237,4 +254,13 @@ export async function runTransactions(seed: number, steps: number): Promise<numb
     if (seed % 3 !== 1 || step % 10 === 9) compared += await log.check(`seed ${seed}, step ${step}`);
   }
   return compared;
+}
+
+export async function runReplacedAbort(seed: number): Promise<void> {
+  const log = new TransactionalLog(new Prng(seed), await Follower.start({}, seed), false);
+  await log.replaceAbort();
+  // Each check reads a random range.
+  let compared = 0;
+  for (let count = 0; count < 100; count++) compared += await log.check('after the commit');
+  assert.ok(compared > 0, 'the transaction was compared');
 }

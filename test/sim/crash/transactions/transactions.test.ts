@@ -4,7 +4,7 @@ import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
 import { scaled } from '../../../support/length.ts';
 import { seedOfRun } from '../../../support/seed.ts';
-import { runTransactions } from './transactional-log.ts';
+import { runReplacedAbort, runTransactions } from './transactional-log.ts';
 
 const runs = scaled(60);
 const first = seedOfRun(1);
@@ -14,3 +14,5 @@ test(`read_committed skips exactly the aborted records in ${runs} random logs`, 
   for (let seed = first; seed < first + runs; seed++) compared += await runTransactions(seed, 120);
   assert.ok(compared > runs, 'some transactions were compared');
 });
+
+test('a truncated abort does not return after a kill', () => runReplacedAbort(first));
