@@ -2,6 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import {
+  describeTopicPartitionsApi,
+  describeTopicPartitionsRequest,
+} from '../../common/protocol/generated/describe-topic-partitions.ts';
 import { describeUserScramCredentialsApi } from '../../common/protocol/generated/describe-user-scram-credentials.ts';
 import { listConfigResourcesApi } from '../../common/protocol/generated/list-config-resources.ts';
 import { listGroupsApi, listGroupsRequest } from '../../common/protocol/generated/list-groups.ts';
@@ -18,6 +22,7 @@ import type { GroupDependencies } from './api/groups/group-dependencies.ts';
 import { listGroupsRoute } from './api/groups/list-groups.ts';
 import { offsetFetchRoute } from './api/groups/offset-fetch.ts';
 import { describeUserScramCredentialsRoute } from './api/security/describe-user-scram-credentials.ts';
+import { describeTopicPartitionsRoute } from './api/topics/describe-topic-partitions.ts';
 
 const listFrame = encodeRequest({
   api: listGroupsApi,
@@ -57,17 +62,17 @@ function setUp() {
     },
     inTurns: (items: unknown[], one: (item: unknown) => Promise<unknown>) => Promise.all(items.map(one)),
   };
-  const image = () => {
-    counts.built++;
-    return emptyImage;
-  };
-  const dependencies = { groups, metadata: { image } } as unknown as GroupDependencies & AdminDependencies;
+  const image = () => ({ ...emptyImage, topics: { ...emptyImage.topics, partitionCount: 5_000 } });
+  const configs = { brokerConfig: () => ({ maxRequestPartitionSizeLimit: 2_000 }) };
+  const dependencies = { groups, configs, metadata: { image } } as unknown as GroupDependencies &
+    AdminDependencies;
   const endpoint = new Endpoint({
     routes: [
       listGroupsRoute(dependencies),
       offsetFetchRoute(dependencies),
       describeUserScramCredentialsRoute(dependencies),
       listConfigResourcesRoute(dependencies),
+      describeTopicPartitionsRoute(dependencies),
     ],
   });
   const send = (frame: Uint8Array, count = 1) =>
@@ -114,6 +119,12 @@ for (const [kind, frame] of Object.entries({
     'other',
     ['a', 'b'].map((name) => ({ name, partitionIndexes: manyPartitions })),
   ),
+  'the partitions of a large cluster': encodeRequest({
+    api: describeTopicPartitionsApi,
+    version: 0,
+    correlationId: 1,
+    body: describeTopicPartitionsRequest(),
+  }),
   'all users': encodeRequest({
     api: describeUserScramCredentialsApi,
     version: 0,
@@ -131,7 +142,7 @@ for (const [kind, frame] of Object.entries({
     const { counts, answered, send, settle } = setUp();
     send(offsetsFrame('stalled', null), 4);
     send(frame, 10);
-    assert.equal(counts.built, 4);
+    assert.deepEqual([counts.built, answered()], [4, 0]);
     await settle();
     assert.equal(answered(), 10);
   });

@@ -369,9 +369,10 @@ export class Connection implements StreamHandler, ConnectionInfo {
   }
 
   #await(request: InFlightRequest, answer: Promise<object | undefined>): void {
-    request.waitingCost = this.isFollower ? 0 : waitingCost(request.apiKey, request.bytes);
+    const ownBody = request.joined === undefined ? request.body : undefined;
+    request.waitingCost = this.isFollower ? 0 : waitingCost(request.apiKey, request.bytes, ownBody);
     if (request.waitingCost > 0)
-      this.#services.requests?.add(this.memory, request.apiKey, request.waitingCost);
+      this.#services.requests?.add(this.memory, request.apiKey, request.waitingCost, request.bytes);
     answer.then(
       (value) => this.#answerLater(request, () => value),
       (error: unknown) => this.#answerLater(request, () => this.#services.dispatcher.fail(request, error)),
@@ -380,7 +381,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
 
   #answerLater(request: InFlightRequest, answer: () => object | undefined): void {
     if (request.waitingCost > 0)
-      this.#services.requests?.add(this.memory, request.apiKey, -request.waitingCost);
+      this.#services.requests?.add(this.memory, request.apiKey, -request.waitingCost, request.bytes);
     try {
       const value = this.#settle(request, answer);
       if (this.#closed) return this.#pipeline.answer(request, undefined);

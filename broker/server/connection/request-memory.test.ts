@@ -148,3 +148,20 @@ for (const { partitions, connections, each, isTransactional = false } of [
     assert.equal(started.length, connections * each + 2);
     assert.equal(budget.used, 0);
   });
+
+test('small Produce requests with many partitions wait, and a single record passes them', async () => {
+  const { endpoint, budget, started } = setUp(4 * mib);
+  const request = produceOf('t', new Uint8Array(80));
+  const topic = request.topicData[0]!;
+  topic.partitionData = Array.from({ length: 400 }, () => topic.partitionData[0]!);
+  const frame = requestFrame(produceApi, 9, requestBody(produceApi, 9, request), { clientId: 'wide' });
+  for (let count = 0; count < 30; count++) endpoint.connect().stream.deliver(frame);
+  assert.ok(started.length <= 6, `${started.length} requests have started`);
+  endpoint.connect().stream.deliver(produceFrame(1_000));
+  assert.equal(started.at(-1)!.clientId, 'producer');
+  for (const one of started) {
+    one.answer();
+    await endpoint.turn();
+  }
+  assert.deepEqual([started.length, budget.used], [31, 0]);
+});

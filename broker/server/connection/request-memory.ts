@@ -9,6 +9,7 @@ import { connectionLimits } from '../../../common/peer/limits.ts';
 import { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { apiKey } from '../../../common/protocol/api-keys.ts';
+import type { ProduceRequest } from '../../../common/protocol/generated/produce.ts';
 import type { Budget } from '../../budget/budget.ts';
 import { pressureCheckMs, pressureChecks } from './pressure-checks.ts';
 import { ReadSizes } from './read-sizes.ts';
@@ -18,6 +19,10 @@ import type { ChargedConnection } from './unsent-account.ts';
 const smallRequestBytes = 64 << 10;
 /** The objects of one Produce request. */
 const produceOverheadBytes = 1_024;
+/** With more partitions, a Produce request is wide: each of them counts with that overhead. */
+const narrowPartitionsMax = 50;
+/** A frame of this size has room for about so many batches. */
+const narrowFrameBytes = 4 << 10;
 /** A partition has about 30 bytes in a Fetch request, and 600 while that request waits. */
 const fetchFactor = 20;
 /** A partition has about 18 bytes in an OffsetCommit request, and 550 while that request waits. */
@@ -41,9 +46,14 @@ export interface RequestingConnection extends ChargedConnection {
 
 const commitKeys = new Set<number | undefined>([apiKey.OffsetCommit, apiKey.TxnOffsetCommit]);
 
-/** Returns 0 for a request that is not counted. */
-export function waitingCost(key: number | undefined, frameBytes: number): number {
-  if (key === apiKey.Produce) return frameBytes + produceOverheadBytes;
+/** Returns 0 for a request that is not counted. Only its `body` shows that a Produce request is wide. */
+export function waitingCost(key: number | undefined, frameBytes: number, body?: object): number {
+  if (key === apiKey.Produce) {
+    const topics = (body as ProduceRequest | undefined)?.topicData;
+    let partitions = 0;
+    for (let at = 0; at < (topics?.length ?? 0); at++) partitions += topics![at]!.partitionData.length;
+    return frameBytes + produceOverheadBytes * (partitions > narrowPartitionsMax ? partitions : 1);
+  }
   if (commitKeys.has(key)) return frameBytes * commitFactor + commitOverheadBytes;
   return key === apiKey.Fetch && frameBytes * fetchFactor > smallRequestBytes ? frameBytes * fetchFactor : 0;
 }
@@ -66,6 +76,8 @@ export class RequestMemory {
   readonly #checkSoon: () => void;
   readonly #delayed = new Set<RequestingConnection>();
   #produceBytes = 0;
+  /** The part of `#produceBytes` that wide requests hold. */
+  #wideBytes = 0;
   #fetchBytes = 0;
   #commitBytes = 0;
   #checkedAt = 0;
@@ -97,8 +109,14 @@ export class RequestMemory {
   }
 
   /** A negative `cost` releases the memory. */
-  add(connection: RequestingConnection, key: number | undefined, cost: number): void {
+  add(
+    connection: RequestingConnection,
+    key: number | undefined,
+    cost: number,
+    frameBytes: number = Infinity,
+  ): void {
     connection.waitingBytes += cost;
+    if (key === apiKey.Produce && Math.abs(cost) > frameBytes + produceOverheadBytes) this.#wideBytes += cost;
     if (key === apiKey.Produce) this.#produceBytes += cost;
     else if (commitKeys.has(key)) this.#commitBytes += cost;
     else this.#fetchBytes += cost;
@@ -136,6 +154,9 @@ export class RequestMemory {
     if (cost === 0) return true;
     const { limit } = this.#budget;
     if (commitKeys.has(key) && waitingBytes > 0) return this.#commitBytes < limit / 16;
+    // This frame may be wide too, and then costs much more than its size.
+    if (key === apiKey.Produce && this.#wideBytes >= limit / 2 && frame.end - frame.start > narrowFrameBytes)
+      return false;
     if (waitingBytes + cost <= smallRequestBytes) return true;
     if (commitKeys.has(key)) return this.#commitBytes < limit / 8;
     if (key === apiKey.Produce) return this.#produceBytes < limit / (waitingBytes > 0 ? 4 : 2);

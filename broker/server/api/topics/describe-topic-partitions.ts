@@ -23,7 +23,7 @@ import type { AdminDependencies } from '../admin-dependencies.ts';
 import { topicOperations } from '../authorized-operations.ts';
 import { leaderErrorCode, offlineReplicas } from './cluster-brokers.ts';
 import { route, type AnyRoute } from '../../route.ts';
-import { inSlices } from '../../request-slicer.ts';
+import { inSlices, stepsAtOnce } from '../../request-slicer.ts';
 import type { Steps } from '../../../../common/protocol/steps/steps.ts';
 
 export function describeTopicPartitionsRoute(
@@ -35,6 +35,7 @@ export function describeTopicPartitionsRoute(
     guard: 'open',
     quota: { kind: 'request' },
     isWrite: false,
+    listingOf: () => (metadata.image().topics.partitionCount > stepsAtOnce ? 'partitions' : undefined),
     handle(request, context) {
       if (request.cursor !== null && (request.cursor.partitionIndex < 0 || request.cursor.topicName === '')) {
         return failure(request, errorCode.INVALID_REQUEST);
