@@ -20,6 +20,7 @@ export const bucketBugs: readonly PlantedBug[] = [
     replace: ';',
     expects: /a reader gets other bytes/,
     words: ['tiered', 'flipped bits'],
+    seed: 2,
   },
   {
     name: 'a follower that is behind waits until the leader has listed the objects',
@@ -64,7 +65,7 @@ export const bucketBugs: readonly PlantedBug[] = [
     replace: '',
     expects: /has passed offset \d+, which is within retention/,
     words,
-    seed: 9,
+    seed: 11,
   },
   {
     name: 'an upload is not read back from a server that ignores checksums',

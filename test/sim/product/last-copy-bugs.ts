@@ -1,6 +1,6 @@
 /** Bugs that destroy or skip a record where two features meet. Each brings back a fault that the product has had, or destroys what it must keep. */
 import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
-import { atTarget, loseLeader } from './setup.ts';
+import { atTarget, loseLeader, noDemotions } from './setup.ts';
 
 const restore = 'restore the newest point';
 const uncovered = /which no retention and no deletion at the source has covered/;
@@ -79,7 +79,7 @@ export const lastCopyBugs: readonly PlantedBug[] = [
     find: 'compared.toSorted(furthestFirst)',
     replace: 'compared',
     expects: /the automatic election of \S+ loses \d+ records, and another running replica only/,
-    words: ['automatic elections', loseLeader],
+    words: ['automatic elections', noDemotions, loseLeader],
   },
   {
     name: 'a replica destroys the records that an election with loss takes from it',
@@ -87,7 +87,7 @@ export const lastCopyBugs: readonly PlantedBug[] = [
     find: "'unclean-election': 'keep'",
     replace: "'unclean-election': 'destroy'",
     expects: destroyed,
-    words: ['automatic elections', loseLeader],
+    words: ['automatic elections', noDemotions, loseLeader],
   },
   {
     name: 'a failback destroys the records that only the old primary has',

@@ -46,6 +46,7 @@ function settingsOf({ features, hasFewCopies }: Setup): string[] {
     ...(features.has('registry') ? [withRegistry] : []),
     ...(features.has('written once') ? ['log.wal.bypass.bytes=100'] : []),
     ...(features.has('undelete') ? ['caudal.topic.undelete.ms=3600000'] : []),
+    ...(features.has('no demotions') ? ['caudal.health.enable=false'] : []),
     ...(features.has('frequent points') ? ['caudal.remote.interval.ms=5000'] : []),
     ...(features.has('short periods')
       ? [`caudal.kept.records.ms=${shortPeriodMs}`, `caudal.remote.deleted.topics.ms=${shortPeriodMs}`]

@@ -79,6 +79,14 @@ const budgets = 'tiny budgets';
 const budgetsSeedMin = 27_030_000;
 const budgetsSalt = 0xb0d6_e750;
 
+/**
+ * `caudal.health.enable=false`. Otherwise a leader that no follower reaches is replaced in time, and few
+ * elections have a choice between two replicas that are behind. Lower seeds keep their runs.
+ */
+export const noDemotions = 'no demotions';
+const noDemotionsSeedMin = 27_040_000;
+const noDemotionsSalt = 0x0de3_0700;
+
 type UsualFeature = keyof typeof featureChances;
 export type Feature =
   | UsualFeature
@@ -90,6 +98,7 @@ export type Feature =
   | typeof splitFrames
   | typeof racks
   | typeof budgets
+  | typeof noDemotions
   | typeof sickness;
 
 /** The action that elects with loss. In its runs, topics have few copies. */
@@ -138,6 +147,7 @@ export const allFeatures: readonly Feature[] = [
   racks,
   sickness,
   budgets,
+  noDemotions,
 ];
 
 /** The word of a hunt for a fault or an action in the target cluster of a mirror. */
@@ -196,6 +206,8 @@ export function setupOf(prng: Prng, choices: Choices, words: readonly string[]):
     actions.includes(repairPartition) ||
     actions.includes(loseLeader) ||
     [...words, ...wishes.plot].includes(atTarget(loseLeader));
+  const noDemotionsChance = hasFewCopies && prng.seed >= noDemotionsSeedMin ? 1 / 2 : 0;
+  if (!features.has(sickness)) choose(noDemotions, prng.seed ^ noDemotionsSalt, noDemotionsChance);
   if (!hasFewCopies) features.delete('automatic elections');
   return { features, faults, actions, hasFewCopies, hasJobs: features.has('queue'), ...wishes };
 }

@@ -82,7 +82,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'shared.epoch === lastEpoch && shared.endOffset >= offset',
     replace: 'shared.endOffset >= offset',
     expects: /is committed, but only \d+ voters have it|has another record at the committed offset/,
-    seed: 60,
+    seed: 68,
   },
   {
     name: 'truncated voters still vote',
