@@ -73,7 +73,7 @@ export class KafkaEndpoint {
   readonly #services: ConnectionServices;
   readonly #options: EndpointOptions;
   /** They end with the connections, after the tasks of the broker. */
-  readonly #memoryChecks: Tasks;
+  readonly #connectionChecks: Tasks;
   readonly #listeners: KafkaListener[] = [];
   readonly #tls = new Map<string, TlsNetwork>();
 
@@ -84,7 +84,8 @@ export class KafkaEndpoint {
     const idleMs = config.connectionsMaxIdleMs;
     this.#options = options;
     this.rates = throttling && new ConnectionRates(throttling);
-    const entrance = new Entrance(ports, options.clients);
+    const checks = new Tasks(ports, 'checks of connections');
+    const entrance = new Entrance(ports, checks, options.clients);
     this.#table = new ConnectionTable({
       clock,
       timers,
@@ -96,8 +97,7 @@ export class KafkaEndpoint {
     const slicer = new RequestSlicer(timers.budget, clock);
     const checkStamp = options.lineage && stampCheck(options.lineage, options.precedesMetadata === true);
     const { memory } = options;
-    const checks = new Tasks(ports, 'memory checks');
-    this.#memoryChecks = checks;
+    this.#connectionChecks = checks;
     const holders = () => Iterator.from(this.#table.values()).map((connection) => connection.memory);
     const requests = memory && new RequestMemory(memory.requests, holders, clock, checks);
     this.#services = {
@@ -247,7 +247,7 @@ export class KafkaEndpoint {
 
   async close(): Promise<void> {
     await Promise.all(this.#listeners.map((listener) => listener.close(stopGraceMs)));
-    this.#memoryChecks.cancel();
+    this.#connectionChecks.cancel();
     this.#services.dispatcher.slicer?.retryWaiting();
   }
 }

@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { timedOut } from '../../../common/flow/tasks.ts';
 import type { MonotonicMs } from '../../../common/base/brand.ts';
 import { ampleLimits, budgetTable } from '../../budget/budget-table.ts';
 import { type Budgets, createBudgets } from '../../budget/budgets.ts';
@@ -89,6 +91,7 @@ test('after a burst, a slice begins one login, or more after a long wait, and ad
   const queue = new LoginQueue(
     { monotonic: () => nowMs as MonotonicMs },
     { isSpent: () => true, nextSlice: () => (slice = Promise.withResolvers()).promise },
+    { withTimeout: (work) => work },
   );
   const all = Array.from({ length: 100 }, () => new NotingConnection());
   all[99]!.remoteAddress = '192.0.2.2';
@@ -102,6 +105,23 @@ test('after a burst, a slice begins one login, or more after a long wait, and ad
     begun.push(all.filter(({ isQueued }) => !isQueued).length);
   }
   assert.deepEqual([begun, all[8]!.isQueued, all[99]!.isQueued], [[9, 10, 14], true, false]);
+});
+
+test('unfinished logins hold the queue, until one ends or has been silent for too long', async () => {
+  let timeout = Promise.withResolvers<typeof timedOut>();
+  const queue = new LoginQueue(
+    { monotonic: () => 0 as MonotonicMs },
+    { isSpent: () => true, nextSlice: () => Promise.resolve() },
+    { withTimeout: (work) => Promise.race([work, (timeout = Promise.withResolvers()).promise]) },
+  );
+  const all = Array.from({ length: 100 }, () => new NotingConnection());
+  const begun = () => nextTurn().then(() => all.filter(({ isQueued }) => !isQueued).length);
+  for (const one of all) queue.add(one);
+  assert.equal(await begun(), 40);
+  for (const one of all.slice(20, 23)) queue.remove(one);
+  assert.equal(await begun(), 43);
+  timeout.resolve(timedOut);
+  assert.equal(await begun(), 44);
 });
 
 test('a burst of requests and responses closes no connection, and refuses none', () => {

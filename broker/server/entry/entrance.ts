@@ -1,5 +1,6 @@
 // The way of a new connection into an endpoint: the budget of connections, and the queues for logins.
 
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { clientOfRequest } from '../../budget/client-key.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { ClientTracking } from '../clients/client-tracker.ts';
@@ -26,10 +27,14 @@ export class Entrance {
   readonly #clients: ClientTracking | undefined;
 
   /** `clients` is undefined for the endpoint of a controller. */
-  constructor(ports: Pick<BrokerPorts, 'budgets' | 'clock' | 'timers'>, clients?: ClientTracking) {
+  constructor(
+    ports: Pick<BrokerPorts, 'budgets' | 'clock' | 'timers'>,
+    tasks: Tasks,
+    clients?: ClientTracking,
+  ) {
     this.#budget = new ConnectionBudget(ports.budgets);
-    this.#clientLogins = new LoginQueue(ports.clock, ports.timers.budget);
-    this.#nodeLogins = new LoginQueue(ports.clock, ports.timers.budget);
+    this.#clientLogins = new LoginQueue(ports.clock, ports.timers.budget, tasks);
+    this.#nodeLogins = new LoginQueue(ports.clock, ports.timers.budget, tasks);
     this.#clients = clients;
   }
 
@@ -45,12 +50,17 @@ export class Entrance {
   }
 
   /** Call it with the first request after the login. Returns false if the caller must close `connection`. */
-  name(connection: BudgetedConnection, request: InFlightRequest): boolean {
+  name(connection: BudgetedConnection & QueuedLogin, request: InFlightRequest): boolean {
+    this.#endLogin(connection);
     return this.#budget.name(connection, clientOfRequest(request), this.#isFromNode(request));
   }
 
   remove(connection: BudgetedConnection & QueuedLogin): void {
     this.#budget.remove(connection);
+    this.#endLogin(connection);
+  }
+
+  #endLogin(connection: QueuedLogin): void {
     this.#clientLogins.remove(connection);
     this.#nodeLogins.remove(connection);
   }

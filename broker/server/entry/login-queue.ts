@@ -2,7 +2,9 @@
 // slice, so the requests of connected clients and the heartbeats run between them.
 //
 // A waiting connection is not read, and its timeouts have not begun. The addresses take turns.
+// Only a few logins are unfinished at a time. Otherwise their later steps would pile up, and time out together.
 
+import { type Tasks, timedOut } from '../../../common/flow/tasks.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 
@@ -15,6 +17,9 @@ export interface QueuedLogin {
 const burstMax = 8;
 const burstPeriodMs = 100;
 const loginsPerSliceMax = 8;
+const unfinishedMax = 32;
+/** If no login ends for so long, the oldest one loses its place. So silent connections cannot stop the queue. */
+const placeWaitMs = 25;
 
 /**
  * Long turns must not starve the queue. But on a slow processor the logins themselves make the turns long,
@@ -26,12 +31,17 @@ const loginsAfter = (waitedMs: number): number =>
 export class LoginQueue {
   readonly #clock: Pick<Clock, 'monotonic'>;
   readonly #budget: WorkBudget;
+  readonly #tasks: Pick<Tasks, 'withTimeout'>;
   readonly #waiting = new Map<string, Set<QueuedLogin>>();
+  /** Logins that have left the queue, the oldest first. */
+  readonly #unfinished = new Set<QueuedLogin>();
+  #onFreePlace: (() => void) | undefined;
   #isDraining = false;
   #burstBeganAt = -Infinity;
   #burstCount = 0;
 
-  constructor(clock: Pick<Clock, 'monotonic'>, budget: WorkBudget) {
+  constructor(clock: Pick<Clock, 'monotonic'>, budget: WorkBudget, tasks: Pick<Tasks, 'withTimeout'>) {
+    this.#tasks = tasks;
     this.#clock = clock;
     this.#budget = budget;
   }
@@ -44,7 +54,9 @@ export class LoginQueue {
     if (!this.#isDraining) void this.#drain();
   }
 
+  /** Call it when the login has ended, or its connection is closed. */
   remove(login: QueuedLogin): void {
+    if (this.#unfinished.delete(login)) this.#onFreePlace?.();
     const ofAddress = this.#waiting.get(login.remoteAddress);
     ofAddress?.delete(login);
     if (ofAddress?.size === 0) this.#waiting.delete(login.remoteAddress);
@@ -62,6 +74,7 @@ export class LoginQueue {
   async #drain(): Promise<void> {
     this.#isDraining = true;
     while (this.#waiting.size > 0) {
+      if (this.#unfinished.size >= unfinishedMax) await this.#untilFreePlace();
       const since = this.#clock.monotonic();
       await this.#budget.nextSlice();
       for (let left = loginsAfter(this.#clock.monotonic() - since); left > 0; left--) this.#beginNext();
@@ -69,13 +82,21 @@ export class LoginQueue {
     this.#isDraining = false;
   }
 
+  async #untilFreePlace(): Promise<void> {
+    const freed = new Promise<void>((resolve) => (this.#onFreePlace = resolve));
+    if ((await this.#tasks.withTimeout(freed, placeWaitMs)) !== timedOut) return;
+    const [oldest] = this.#unfinished;
+    if (oldest !== undefined) this.#unfinished.delete(oldest);
+  }
+
   #beginNext(): void {
     const [ofAddress] = this.#waiting.values();
-    if (ofAddress === undefined) return;
+    if (ofAddress === undefined || this.#unfinished.size >= unfinishedMax) return;
     const login = ofAddress.values().next().value!;
     ofAddress.delete(login);
     this.#waiting.delete(login.remoteAddress);
     if (ofAddress.size > 0) this.#waiting.set(login.remoteAddress, ofAddress);
+    this.#unfinished.add(login);
     login.setQueued(false);
   }
 }
