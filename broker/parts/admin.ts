@@ -9,7 +9,7 @@ import { describeLocationsRoute } from '../server/api/cluster/describe-locations
 import { withLoggerChanges } from '../server/api/configs/broker-loggers.ts';
 import { describeConfigsRoute } from '../server/api/configs/describe-configs.ts';
 import { listConfigResourcesRoute } from '../server/api/configs/list-config-resources.ts';
-import { withTopicCeiling } from '../server/api/topics/topic-ceiling.ts';
+import { topicCeiling } from '../server/api/topics/topic-ceiling.ts';
 import { withTlsChangeCheck } from '../server/api/configs/tls-change-check.ts';
 import { describeAclsRoute } from '../server/api/security/describe-acls.ts';
 import { describeClientQuotasRoute } from '../server/api/security/describe-client-quotas.ts';
@@ -61,7 +61,7 @@ export function adminPart(
   const dependencies = adminDependencies(context);
   const tls = { network: ports.network, brokerId, layers: () => configs.layers(image()) };
   const commands = (node?.commandRoutes(dependencies) ?? commandRoutes(dependencies, features))
-    .map((command) => withTopicCeiling(command, dependencies, ports.budgets))
+    .map(topicCeiling(dependencies, ports.budgets))
     .map((command) => withTlsChangeCheck(command, tls))
     .map((command) => parts.reduce((route, part) => part.beforeCommand?.(route) ?? route, command))
     .map((command) => afterLogsChanged(command, replicas))

@@ -194,6 +194,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
 
   onAuthenticated(principal: Principal): void {
     this.principal = principal;
+    this.#services.entrance?.onLoggedIn(this);
     this.#assembler.setBounds(boundsOf(this.#services));
   }
 
@@ -208,6 +209,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     )
       return this.refuse(`the certificate of ${user} is revoked`);
     if (user !== undefined) this.principal = userPrincipal(user);
+    if (this.sasl === undefined) this.#services.entrance?.onLoggedIn(this);
   }
 
   nextBuffer(isCopy?: boolean): Uint8Array | undefined {

@@ -118,7 +118,8 @@ test('unfinished logins hold the queue, until one ends or has been silent for to
   const begun = () => nextTurn().then(() => all.filter(({ isQueued }) => !isQueued).length);
   for (const one of all) queue.add(one);
   assert.equal(await begun(), 40);
-  for (const one of all.slice(20, 23)) queue.remove(one);
+  queue.remove(all[20]!);
+  for (const one of all.slice(21, 23)) queue.onFinished(one);
   assert.equal(await begun(), 43);
   timeout.resolve(timedOut);
   assert.equal(await begun(), 44);

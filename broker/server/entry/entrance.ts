@@ -49,18 +49,18 @@ export class Entrance {
     return true;
   }
 
+  onLoggedIn(connection: QueuedLogin): void {
+    this.#clientLogins.onFinished(connection);
+    this.#nodeLogins.onFinished(connection);
+  }
+
   /** Call it with the first request after the login. Returns false if the caller must close `connection`. */
-  name(connection: BudgetedConnection & QueuedLogin, request: InFlightRequest): boolean {
-    this.#endLogin(connection);
+  name(connection: BudgetedConnection, request: InFlightRequest): boolean {
     return this.#budget.name(connection, clientOfRequest(request), this.#isFromNode(request));
   }
 
   remove(connection: BudgetedConnection & QueuedLogin): void {
     this.#budget.remove(connection);
-    this.#endLogin(connection);
-  }
-
-  #endLogin(connection: QueuedLogin): void {
     this.#clientLogins.remove(connection);
     this.#nodeLogins.remove(connection);
   }

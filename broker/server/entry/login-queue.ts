@@ -54,9 +54,12 @@ export class LoginQueue {
     if (!this.#isDraining) void this.#drain();
   }
 
-  /** Call it when the login has ended, or its connection is closed. */
-  remove(login: QueuedLogin): void {
+  onFinished(login: QueuedLogin): void {
     if (this.#unfinished.delete(login)) this.#onFreePlace?.();
+  }
+
+  remove(login: QueuedLogin): void {
+    this.onFinished(login);
     const ofAddress = this.#waiting.get(login.remoteAddress);
     ofAddress?.delete(login);
     if (ofAddress?.size === 0) this.#waiting.delete(login.remoteAddress);

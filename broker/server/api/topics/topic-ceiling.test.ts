@@ -14,7 +14,7 @@ import { createBudgets } from '../../../budget/budgets.ts';
 import { emptyImage } from '../../../core/metadata/image.ts';
 import { route } from '../../route.ts';
 import type { AdminDependencies } from '../admin-dependencies.ts';
-import { withTopicCeiling } from './topic-ceiling.ts';
+import { topicCeiling } from './topic-ceiling.ts';
 
 /** Two topics fit. The controller creates none, and answers at `answer`. */
 function setUp() {
@@ -35,7 +35,7 @@ function setUp() {
     configs: { brokerConfig: () => ({ numPartitions: 1 }) },
   } as unknown as AdminDependencies;
   const budgets = createBudgets({ ...budgetTable(), limits: { ...ampleLimits, memoryBytes: 40_000 } });
-  const endpoint = new Endpoint({ routes: [withTopicCeiling(command, dependencies, budgets)] });
+  const endpoint = new Endpoint({ routes: [topicCeiling(dependencies, budgets)(command)] });
   const create = (name: string, validateOnly = false): void => {
     const body = { ...createTopicsOf([name]), validateOnly };
     endpoint

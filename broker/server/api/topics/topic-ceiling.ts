@@ -93,9 +93,19 @@ function withRefusals(
   return { ...response, topics: [...response.topics, ...topics] };
 }
 
-export function withTopicCeiling(command: AnyRoute, dependencies: Dependencies, budgets: Budgets): AnyRoute {
-  if (command.api !== createTopicsApi && command.api !== createPartitionsApi) return command;
+/** Returns a wrapper for routes. Their unfinished requests share the room. */
+export function topicCeiling(dependencies: Dependencies, budgets: Budgets): (command: AnyRoute) => AnyRoute {
   const underWay = new Set<readonly WantedTopic[]>();
+  return (command) => withCeiling(command, underWay, dependencies, budgets);
+}
+
+function withCeiling(
+  command: AnyRoute,
+  underWay: Set<readonly WantedTopic[]>,
+  dependencies: Dependencies,
+  budgets: Budgets,
+): AnyRoute {
+  if (command.api !== createTopicsApi && command.api !== createPartitionsApi) return command;
   return {
     ...command,
     handle(request: GrowingRequest, context) {
