@@ -4,7 +4,6 @@
  */
 import type { BackupVolume } from '../api/v1alpha1/broker-backup.ts';
 import { withGraceForMissing } from '../runtime/applied-together.ts';
-import { mergeConditions } from '../runtime/conditions.ts';
 import { type Controller, type ControllerDeps, done, type Result } from '../runtime/controller.ts';
 import { keyOf, KubeError, type Kubernetes, type ObjectKey } from '../runtime/kubernetes.ts';
 import { clusterKeyOf } from '../runtime/cluster-lookup.ts';
@@ -27,6 +26,7 @@ import {
   snapshotFor,
   type VolumeSnapshot,
 } from './snapshots.ts';
+import { timedConditions, withoutWait } from '../runtime/waits/deadline.ts';
 
 type BackupDependencies = Pick<ControllerDeps, 'kubernetes' | 'stores' | 'clock'>;
 
@@ -73,11 +73,11 @@ async function reconcile(
       : await takeSnapshots(kubernetes, backup, before.volumes);
   signal.throwIfAborted();
   const summary = withGraceForMissing(state, backup, clock.wall());
-  const conditions = mergeConditions(before.conditions, summaryConditions(summary), {
+  const timed = timedConditions(before, summaryConditions(summary), {
     generation,
     now: rfc3339(clock.wall()),
   });
-  const status = { ...before, ...found, observedGeneration: generation, conditions };
+  const status = { ...withoutWait(before), ...found, observedGeneration: generation, ...timed };
   await writeStatus(kubernetes, brokerBackups, { object: backup, status, unchangedSince: true });
   return { requeueAfterMs: requeueMs[summary.kind] };
 }

@@ -104,7 +104,7 @@ const stepsText = (steps: readonly Contestable[]): string =>
 
 /** Returns the delay until the next reconciliation. */
 function requeueMs(
-  { conditions, replicas = 0, security, console: addresses }: BrokerClusterStatus,
+  { conditions, wait, replicas = 0, security, console: addresses }: BrokerClusterStatus,
   { cluster, plan, outcome, facts: { secrets, absentPods } }: SummaryInput,
 ): number {
   if (outcome.refused.length > 0 || (plan.obstacle ?? absentPods?.refusal) !== undefined) return refusedMs;
@@ -113,9 +113,8 @@ function requeueMs(
   if (altered && outcome.settingRefused === undefined) return alteredMs;
   // Nor does it report a feature level that was just set.
   if (plan.steps.some((step) => step.do === 'set-feature')) return workingMs;
-  const isIdle = conditionOf(conditions, 'Reconciling')?.status === 'False';
   // No watch reports the deletion of a foreign object whose name the cluster needs.
-  if (!isIdle || plan.taken.length > 0) return workingMs;
+  if (wait !== undefined || plan.taken.length > 0) return workingMs;
   // Nor does it report Secrets, or what the brokers have loaded from them.
   if (secrets.obstacle !== undefined || secrets.problem !== undefined) return refusedMs;
   if (replicas > 1 || security?.replacement !== undefined) return clusterResyncMs;

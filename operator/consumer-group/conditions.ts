@@ -1,13 +1,15 @@
 /** Builds the conditions of a ConsumerGroup. Pure. Each message about a problem contains its solution. */
 import type { ClusterRef } from '../api/v1alpha1/common.ts';
 import type { ConsumerGroupSpec } from '../api/v1alpha1/consumer-group.ts';
-import type { Condition, NewCondition } from '../api/v1alpha1/conditions.ts';
+import type { Condition, NewCondition, Wait } from '../api/v1alpha1/conditions.ts';
 import type { ClusterAvailability } from '../runtime/brokers.ts';
 import { missingWords } from '../runtime/cluster-lookup.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { ownerWaitWords } from '../runtime/conflicts/owner-wait.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import type { GroupFacts, Lag } from './admin.ts';
+import { reconcilingCondition } from '../runtime/summary.ts';
+import { waitFor } from '../runtime/waits/limits.ts';
 
 /**
  * The outcome of a reconciliation:
@@ -49,8 +51,8 @@ interface Verdict {
   readonly ready: NewCondition['status'];
   readonly reason: string;
   readonly message: string;
-  /** `working`: the operator continues or retries by itself. `stuck`: the user must act. */
-  readonly course: 'settled' | 'working' | 'stuck';
+  /** A wait: the operator continues or retries by itself. `stuck`: the user must act. */
+  readonly course: 'settled' | Wait | 'stuck';
 }
 
 const clusterVerdicts = (
@@ -61,7 +63,7 @@ const clusterVerdicts = (
     ready: 'False',
     reason: 'ClusterNotFound',
     message: `The BrokerCluster ${missingWords(clusterRef)}.`,
-    course: 'working',
+    course: waitFor('ClusterNotFound'),
   },
   deleting: {
     ready: 'False',
@@ -79,7 +81,7 @@ const clusterVerdicts = (
     ready: 'Unknown',
     reason: 'ClusterNotReady',
     message: 'The brokers have no address yet. The operator retries.',
-    course: 'working',
+    course: waitFor('ClusterNotReady'),
   },
 });
 
@@ -108,7 +110,7 @@ const fixedVerdicts = {
     reason: 'DeletionBlocked',
     message:
       'The group has members, so it cannot be deleted. Stop its consumers to delete it with its offsets, or set deletionPolicy: Retain.',
-    course: 'working',
+    course: waitFor('DeletionBlocked'),
   },
   'deletion-paused': {
     ready: 'False',
@@ -128,7 +130,7 @@ function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): 
         ready: 'Unknown',
         reason: 'BrokerUnavailable',
         message: `The group coordinator does not respond. The operator retries. ${outcome.why}`,
-        course: 'working',
+        course: waitFor('BrokerUnavailable'),
       };
     case 'refused':
       return {
@@ -143,7 +145,7 @@ function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): 
           ? 'Stop its workers'
           : `The operator stops ${scale.targetRef.kind} ${scale.targetRef.name} until then. Stop all other workers`;
       const message = `The reset waits until the share group has no members. ${next}, or remove spec.reset.`;
-      return { ready: 'False', reason: 'ResetWaiting', message, course: 'working' };
+      return { ready: 'False', reason: 'ResetWaiting', message, course: waitFor('ResetWaiting') };
     }
     case 'reset-unconfirmed':
     case 'other-protocol':
@@ -152,7 +154,7 @@ function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): 
       return fixedVerdicts[outcome.kind];
     case 'owner-missing': {
       const message = ownerWaitWords(`ConsumerGroup ${outcome.owner}`, 'group');
-      return { ready: 'False', reason: 'WaitingForOwner', message, course: 'working' };
+      return { ready: 'False', reason: 'WaitingForOwner', message, course: waitFor('WaitingForOwner') };
     }
     case 'level-too-low':
       return { ready: 'False', reason: 'FeatureLevelTooLow', message: outcome.message, course: 'stuck' };
@@ -168,7 +170,7 @@ function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): 
         ready: 'False',
         reason: 'DeletionRefused',
         message: `The brokers rejected the deletion of the group: ${withoutFinalPeriod(outcome.words)}. The operator retries. Set deletionPolicy: Retain to keep the group.`,
-        course: 'working',
+        course: waitFor('DeletionRefused'),
       };
     case 'told':
       return toldVerdict(outcome);
@@ -177,7 +179,7 @@ function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): 
 
 function toldVerdict({ facts, working, hasEarlyReset = false }: Extract<Outcome, { kind: 'told' }>): Verdict {
   if (working !== undefined) {
-    return { ready: 'False', reason: 'Updating', message: working, course: 'working' };
+    return { ready: 'False', reason: 'Updating', message: working, course: waitFor('Updating') };
   }
   const state = facts.found
     ? 'The group matches its spec.'
@@ -192,7 +194,7 @@ export function conditionsOf(outcome: Outcome, spec: ConsumerGroupSpec): NewCond
   const { ready, reason, message, course } = verdictOf(outcome, spec);
   const newConditions: NewCondition[] = [
     { type: 'Ready', status: ready, reason, message },
-    { type: 'Reconciling', status: course === 'working' ? 'True' : 'False', reason, message },
+    reconcilingCondition(typeof course === 'object' && course, { reason, message }),
     { type: 'Stalled', status: course === 'stuck' ? 'True' : 'False', reason, message },
   ];
   if (spec.paused) {

@@ -9,7 +9,7 @@
 import { resetHistoryConfig } from '../../common/protocol/operator-memory.ts';
 import { BrokerRefusal, BrokersUnavailableError, type ClusterAvailability } from '../runtime/brokers.ts';
 import { availabilityFor, confirmedAvailability } from '../runtime/cluster-lookup.ts';
-import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
+import { conditionOf } from '../runtime/conditions.ts';
 import { done, type Result } from '../runtime/controller.ts';
 import { deletingMs, isProtected, protect, release } from '../runtime/finalizers.ts';
 import {
@@ -24,6 +24,7 @@ import type { GroupReconciliation } from './group-reconciliation.ts';
 import { otherOwnerOf } from './ownership.ts';
 import { othersFor, wantedSettings } from './plan.ts';
 import { historyIn, ownerIn, withOwner } from './reset-history.ts';
+import { timedConditions, withoutWait } from '../runtime/waits/deadline.ts';
 
 const retryMs = 5_000;
 
@@ -54,11 +55,11 @@ async function reportBlocked(pass: GroupReconciliation, outcome: Outcome): Promi
   const newConditions = withStableMessages(conditionsOf(outcome, spec), status?.conditions);
   const [ready] = newConditions;
   const before = conditionOf(status?.conditions, 'Ready');
-  const conditions = mergeConditions(status?.conditions, newConditions, {
+  const timed = timedConditions(status, newConditions, {
     generation,
     now: rfc3339(pass.dependencies.clock.wall()),
   });
-  if (await pass.write({ ...status, observedGeneration: generation, conditions })) {
+  if (await pass.write({ ...withoutWait(status ?? {}), observedGeneration: generation, ...timed })) {
     if (ready !== undefined && ready.reason !== before?.reason) {
       pass.dependencies.events.warning(pass.group, ready.reason, ready.message);
     }

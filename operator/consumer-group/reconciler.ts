@@ -5,11 +5,10 @@
  * No event reports a changed lag, so all groups of a cluster are reconciled at the same multiples of wall-clock time. Their lookups
  * then share one request. The state in memory (`Memory`) only saves writes; after a restart it costs one write per group.
  */
-import type { NewCondition } from '../api/v1alpha1/conditions.ts';
+import type { Condition } from '../api/v1alpha1/conditions.ts';
 import type { MonotonicMs } from '../../common/base/brand.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import { availabilityFor, usersOf } from '../runtime/cluster-lookup.ts';
-import { conditionOf } from '../runtime/conditions.ts';
 import { done, type Result } from '../runtime/controller.ts';
 import { deletionDeadlineMsDefault } from '../runtime/finalizers.ts';
 import { keyText, type ObjectKey } from '../runtime/kubernetes.ts';
@@ -40,6 +39,7 @@ import { losingCondition } from './retention.ts';
 import { carryOutScale, type Scaling } from './scaling.ts';
 import { statusOf, type ObservedGroup } from './status.ts';
 import { applySettings, carryOutRebalance, type Refused } from './steps.ts';
+import { untilDeadline } from '../runtime/waits/deadline.ts';
 
 /** Interval for groups that scale a workload. It is shorter than for groups whose lag is only displayed. */
 const scalingIntervalMs = 10_000;
@@ -136,13 +136,15 @@ export class GroupReconciler {
     const status = statusOf({ group, kept: pass.kept, told, newConditions, now });
     const lagShown = status.lag !== group.status?.lag;
     await pass.write(status);
-    recordEvents(pass, group, newConditions);
+    recordEvents(pass, group, status.conditions ?? []);
     const key = keyText({ namespace: pass.namespace, name: group.metadata.name });
     if (facts !== undefined) {
       const last = this.#memory.get(key)?.lagWritten;
       const lagWritten = lagShown ? dependencies.clock.monotonic() : last;
       this.#memory.set(key, { offsets: offsetsText(facts), lagWritten });
     }
+    // The watch of the cluster triggers the next reconciliation.
+    if (outcome.kind === 'cluster') return untilDeadline(status, now);
     return nextReconciliation(pass, outcome, scaling?.waitMs);
   }
 
@@ -198,11 +200,11 @@ async function applySpec(pass: GroupReconciliation, facts: GroupFacts): Promise<
 function recordEvents(
   pass: GroupReconciliation,
   before: ConsumerGroup,
-  newConditions: readonly NewCondition[],
+  conditions: readonly Condition[],
 ): void {
   const { events } = pass.dependencies;
-  for (const { type, status, reason, message } of newConditions) {
-    const previous = conditionOf(before.status?.conditions, type);
+  for (const { type, status, reason, message } of conditions) {
+    const previous = before.status?.conditions?.find((each) => each.type === type);
     if (type === 'Lagging' && status !== 'Unknown' && previous?.status !== status) {
       if (status === 'True') events.warning(before, 'Lagging', message);
       else if (previous?.status === 'True') events.normal(before, 'CaughtUp', message);
@@ -222,8 +224,6 @@ function nextReconciliation(
   outcome: Outcome,
   waitMs = Infinity,
 ): Result {
-  // The watch of the cluster triggers the next reconciliation.
-  if (outcome.kind === 'cluster') return done;
   const isRetrying =
     outcome.kind === 'unavailable' ||
     outcome.kind === 'reset-waiting' ||

@@ -5,7 +5,6 @@
 import type { ConsumerGroupStatus, RebalanceStatus } from '../api/v1alpha1/consumer-group.ts';
 import type { NewCondition } from '../api/v1alpha1/conditions.ts';
 import { wallMs, type WallMs } from '../../common/base/brand.ts';
-import { mergeConditions } from '../runtime/conditions.ts';
 import type { ConsumerGroup } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import type { GroupFacts } from './admin.ts';
@@ -13,6 +12,7 @@ import type { Kept } from './group-reconciliation.ts';
 import { type LagOccasion, nextLag } from './lag-status.ts';
 import { memberStatuses, type PodNames } from './members.ts';
 import { groupIdOf } from './plan.ts';
+import { timedConditions } from '../runtime/waits/deadline.ts';
 
 /** Limits of the status schema. */
 const topicsMax = 256;
@@ -42,7 +42,7 @@ export function statusOf({ group, kept, told, newConditions, now }: GroupStatusI
     groupId: groupIdOf(group),
     ...(told === undefined ? unknownStatus(before) : toldStatus(told, before)),
     ...kept,
-    conditions: mergeConditions(before?.conditions, newConditions, { generation, now: rfc3339(now) }),
+    ...timedConditions(before, newConditions, { generation, now: rfc3339(now) }),
   });
 }
 

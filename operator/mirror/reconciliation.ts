@@ -1,8 +1,8 @@
 /** One reconciliation of a Mirror: its finalizer, its cluster, its deletion and its status. `steering.ts` changes the mirror itself. */
-import { isNewlyStalled, withGraceForMissing } from '../runtime/applied-together.ts';
+import { newStall, withGraceForMissing } from '../runtime/applied-together.ts';
 import { availabilityOf, BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import { clusterKeyOf, confirmedAvailability, missingWords } from '../runtime/cluster-lookup.ts';
-import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
+import { conditionOf } from '../runtime/conditions.ts';
 import {
   deletingMs,
   deletionDeadlineMsDefault,
@@ -21,6 +21,7 @@ import { promotionMarks } from './earlier-promotions.ts';
 import { removeSourceFile } from './source-file.ts';
 import { caughtUpCondition, mirrorFacts, mirrorSummary, promotedCondition } from './status.ts';
 import { MirrorSteering, refusalSummary, type SteeringDependencies } from './steering.ts';
+import { timedConditions } from '../runtime/waits/deadline.ts';
 
 export interface MirrorControllerDependencies extends SteeringDependencies {
   /** Time that a deletion waits for brokers that do not respond. */
@@ -143,16 +144,17 @@ export class MirrorReconciliation {
       caughtUp,
       promotedCondition(object.spec, observed, summary),
     ];
-    const conditions = mergeConditions(before, wanted, { generation, now: rfc3339(clock.wall()) });
+    const timed = timedConditions(object.status, wanted, { generation, now: rfc3339(clock.wall()) });
     const status = {
       observedGeneration: generation,
       ...(observed && mirrorFacts(observed)),
       ...promotionMarks(object, observed),
-      conditions,
+      ...timed,
     };
     this.#signal.throwIfAborted();
     await writeStatus(kubernetes, mirrors, { object, status, unchangedSince: true });
-    if (isNewlyStalled(summary, before)) events.warning(object, summary.reason, summary.message);
+    const stall = newStall(timed.conditions, before);
+    if (stall !== undefined) events.warning(object, stall.reason, stall.message);
     // Another reason of Ready must not hide the stranded records.
     const isNews =
       conditionOf(before, 'CaughtUp')?.reason !== caughtUp.reason && summary.reason !== caughtUp.reason;

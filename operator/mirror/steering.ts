@@ -208,7 +208,9 @@ export class MirrorSteering {
     const selected = new Set(topics);
     const left = after.topics.filter((topic) => selected.has(topic.name) && !takesWrites(topic));
     if (left.length > 0)
-      return working('Promoting', `${left.length} of ${selected.size} topics take no writes yet.`);
+      return working('Promoting', `${left.length} of ${selected.size} topics take no writes yet.`, {
+        progress: String(left.length),
+      });
     const matched = topics.filter((name) => promotion.topics?.includes(name) === false);
     const matchedTopics = matched.slice(0, matchedTopicsMax);
     const { begun: _begun, ...others } = memoryIn(after);

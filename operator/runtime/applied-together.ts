@@ -19,12 +19,18 @@ export function isInGrace({ metadata }: KubeObject, now: WallMs): boolean {
 
 export function withGraceForMissing(summary: Summary, object: KubeObject, now: WallMs): Summary {
   return isInGrace(object, now) && missingReasons.has(summary.reason)
-    ? { ...summary, kind: 'working' }
+    ? { ...summary, kind: 'working', wait: { limitMs: graceMs, cure: 'Create it.', progress: '' } }
     : summary;
 }
 
-/** Returns true if the resource is stalled, and was not stalled for this reason `before`. */
-export function isNewlyStalled({ kind, reason }: Summary, before: readonly Condition[] | undefined): boolean {
-  const stalled = conditionOf(before, 'Stalled');
-  return kind === 'stalled' && (stalled?.status !== 'True' || stalled.reason !== reason);
+/** Returns the condition Stalled if it is true, and was not true for this reason `before`. */
+export function newStall(
+  conditions: readonly Condition[],
+  before: readonly Condition[] | undefined,
+): Condition | undefined {
+  const stall = conditionOf(conditions, 'Stalled');
+  const last = conditionOf(before, 'Stalled');
+  return stall?.status === 'True' && (last?.status !== 'True' || last.reason !== stall.reason)
+    ? stall
+    : undefined;
 }

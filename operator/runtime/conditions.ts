@@ -19,9 +19,12 @@ export interface MergeContext {
   readonly now: string;
 }
 
+export type UndatedCondition = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
+
+/** Controllers call `timedConditions`, which also ends waits. */
 export function mergeConditions(
   before: readonly Condition[] | undefined,
-  newConditions: readonly NewCondition[],
+  newConditions: readonly UndatedCondition[],
   { generation, now }: MergeContext,
 ): Condition[] {
   return newConditions.map((condition) => {
@@ -30,7 +33,8 @@ export function mergeConditions(
     );
     const lastTransitionTime = last?.status === condition.status ? last.lastTransitionTime : now;
     const message = condition.message.slice(0, messageLengthMax);
-    return { ...condition, message, observedGeneration: generation, lastTransitionTime };
+    const { type, status, reason } = condition;
+    return { type, status, reason, message, observedGeneration: generation, lastTransitionTime };
   });
 }
 

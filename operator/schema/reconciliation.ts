@@ -11,8 +11,7 @@ import { registryErrorCode, type SchemaRequestJson } from '../../common/admin-ap
 import type { SchemaStatus } from '../api/v1alpha1/schema-resource.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import { availabilityFor, clusterKeyOf, confirmedCluster, missingWords } from '../runtime/cluster-lookup.ts';
-import { isNewlyStalled, withGraceForMissing } from '../runtime/applied-together.ts';
-import { mergeConditions } from '../runtime/conditions.ts';
+import { newStall, withGraceForMissing } from '../runtime/applied-together.ts';
 import { type ControllerDeps, TerminalError } from '../runtime/controller.ts';
 import { sameJson } from '../runtime/equality.ts';
 import {
@@ -35,6 +34,7 @@ import { RegistryRefusal, RegistrySubjects, type SubjectVersion } from './regist
 import type { SubjectClaims } from './subject-claims.ts';
 import { subjectOf } from './subject-names.ts';
 import { whyNotChange } from './tenancy.ts';
+import { timedConditions } from '../runtime/waits/deadline.ts';
 
 export interface SchemaDependencies
   extends Pick<ControllerDeps, 'kubernetes' | 'stores' | 'events' | 'clock'> {
@@ -321,9 +321,10 @@ export class SchemaReconciliation {
     const { generation = 0 } = this.#schema.metadata;
     const before = this.#schema.status?.conditions;
     const now = rfc3339(clock.wall());
-    const conditions = mergeConditions(before, summaryConditions(summary), { generation, now });
-    await this.#write({ observedGeneration: generation, ...this.#remembered, ...this.#observed, conditions });
-    if (isNewlyStalled(summary, before)) events.warning(this.#schema, summary.reason, summary.message);
+    const timed = timedConditions(this.#schema.status, summaryConditions(summary), { generation, now });
+    await this.#write({ observedGeneration: generation, ...this.#remembered, ...this.#observed, ...timed });
+    const stall = newStall(timed.conditions, before);
+    if (stall !== undefined) events.warning(this.#schema, stall.reason, stall.message);
   }
 
   /** A status is written only on the version that was read, so a stale store cannot drop the claim or the level. */

@@ -4,8 +4,8 @@ import type { BrokerCluster } from '../runtime/resources.ts';
 import type { ObservedPartition, ObservedTopic } from './admin.ts';
 import type { OutageReason } from './reasons.ts';
 
-export interface Outage {
-  readonly reason: OutageReason;
+export interface Outage<R extends OutageReason = OutageReason> {
+  readonly reason: R;
   readonly message: string;
 }
 
@@ -38,7 +38,7 @@ export const lacksReplicas = (
 export function outageOf(
   observed: ObservedTopic | undefined,
   badDisks: readonly number[],
-): Outage | undefined {
+): Outage<Exclude<OutageReason, 'DataLost'>> | undefined {
   const { partitions = [], minInSync = 1, adding, unreadable = [] } = observed ?? {};
   const check = 'Check the brokers with kubectl get brokerclusters.';
   const offline = partitions.filter(({ leader }) => leader < 0);

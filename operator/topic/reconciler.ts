@@ -29,6 +29,7 @@ import { type TopicPlan, planOf, topicNameOf } from './plan.ts';
 import type { ClusterReason } from './reasons.ts';
 import { carryOut } from './steps.ts';
 import { jittered, writeTopicStatus, type TopicControllerDependencies } from './dependencies.ts';
+import { untilDeadline } from '../runtime/waits/deadline.ts';
 
 /** Retry interval after a rejected change. A change in the brokers may make it possible. */
 const rejectedRetryMs = 300_000;
@@ -94,8 +95,12 @@ export class TopicReconciler {
     if (availability !== 'addressed') {
       const { reason, words = missingWords(topic.spec.clusterRef) } = clusterFindings[availability];
       const message = `BrokerCluster ${topic.spec.clusterRef.name} ${words}.`;
-      await writeTopicStatus(this.#dependencies, topic, { kind: 'unseen', reason, message });
-      return done;
+      const { status } = await writeTopicStatus(this.#dependencies, topic, {
+        kind: 'unseen',
+        reason,
+        message,
+      });
+      return untilDeadline(status, this.#dependencies.clock.wall());
     }
     try {
       return await this.#converge(topic, signal);

@@ -131,7 +131,10 @@ test('if the brokers do not respond, Ready is Unknown and the other fields stay'
     Stalled: 'False Reconciled',
   });
   assert.equal(conditionOf(status.conditions, 'Ready')?.lastTransitionTime, later);
-  assert.deepEqual({ ...status, conditions: [] }, { ...before, conditions: [] });
+  assert.deepEqual(
+    { ...status, conditions: [], wait: undefined },
+    { ...before, conditions: [], wait: undefined },
+  );
   const again = { kind: 'unseen', reason: 'BrokerUnavailable', message: 'other words' } as const;
   assert.deepEqual(statusOf(topicOf({}, status), again, later), status, 'an outage is written once');
   const off = statusOf(topic, { kind: 'unseen', reason: 'ClusterOff', message: 'x' }, later);

@@ -4,9 +4,9 @@
  * Sizes and offsets change all the time. They are only updated if one of them has changed by more than 10 %, or changes from or to
  * zero or unknown. Any other change is written at once. So a busy topic causes one write per 10 % growth, and an idle topic none.
  */
-import type { NewCondition } from '../api/v1alpha1/conditions.ts';
+import type { NewCondition, Wait } from '../api/v1alpha1/conditions.ts';
 import type { PartitionStatus, TopicPlanStatus, TopicStatus } from '../api/v1alpha1/topic.ts';
-import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
+import { conditionOf } from '../runtime/conditions.ts';
 import { sameJson } from '../runtime/equality.ts';
 import type { Topic } from '../runtime/resources.ts';
 import type { Observation, ObservedTopic } from './admin.ts';
@@ -17,6 +17,9 @@ import { partitionStatusOf } from './partition-status.ts';
 import { type TopicPlan, replicasOf, topicNameOf } from './plan.ts';
 import type { ClusterReason, Problem, Reason } from './reasons.ts';
 import { deletedTopicStatusOf, deletedTopicWords } from './undelete.ts';
+import { timedConditions } from '../runtime/waits/deadline.ts';
+import { reconcilingCondition } from '../runtime/summary.ts';
+import { waitFor } from '../runtime/waits/limits.ts';
 
 /** The result of a reconciliation. */
 export type Finding =
@@ -57,17 +60,17 @@ export function statusOf(
   badDisks: readonly number[] = [],
 ): TopicStatus {
   const generation = topic.metadata.generation ?? 0;
-  const { conditions: before, ...rest } = topic.status ?? {};
+  const { wait: _wait, ...rest } = topic.status ?? {};
   const deletedTopic = finding.kind === 'seen' ? deletedTopicStatusOf(topic, finding.observation) : undefined;
   const verdict = verdictOf(topic, finding, badDisks);
   const message = deletedTopic
     ? `${verdict.message} ${deletedTopicWords(topic, deletedTopic, presentIdOf(finding))}`.trimEnd()
     : verdict.message;
-  const conditions = mergeConditions(before, conditionsOf(topic, { ...verdict, message }), {
+  const timed = timedConditions(topic.status, conditionsOf(topic, { ...verdict, message }), {
     generation,
     now,
   });
-  if (finding.kind !== 'seen') return { ...rest, observedGeneration: generation, conditions };
+  if (finding.kind !== 'seen') return { ...rest, observedGeneration: generation, ...timed };
   const { observation, plan } = finding;
   const observed = plan.ownership?.kind === 'ours' ? observation.topic : undefined;
   const topicId = observed?.topicId ?? topic.status?.topicId;
@@ -84,7 +87,7 @@ export function statusOf(
     ...(keys.length === 0 ? {} : { configKeys: keys.slice(0, configKeysMax) }),
     ...(shown === undefined ? {} : { plan: shown }),
     ...(deletedTopic && { deletedTopic }),
-    conditions,
+    ...timed,
   });
 }
 
@@ -125,14 +128,14 @@ function planStatus(
 function pastPlan({ status }: Topic, acted: boolean): TopicPlanStatus | undefined {
   const plan = status?.plan;
   if (plan === undefined || plan.state === 'Done') return plan;
-  const stalled = conditionOf(status?.conditions, 'Stalled')?.status === 'True';
+  const stalled = conditionOf(status?.conditions, 'Stalled')?.status === 'True' && status?.wait === undefined;
   return acted || (plan.state === 'Running' && !stalled) ? { ...plan, state: 'Done' } : undefined;
 }
 
 interface Verdict {
   readonly ready: NewCondition['status'];
   /** The operator is working on it, or will retry by itself. */
-  readonly reconciling: boolean;
+  readonly reconciling: Wait | false;
   /** The user must act. */
   readonly stalled: boolean;
   readonly reason: Reason;
@@ -144,11 +147,7 @@ function conditionsOf(topic: Topic, verdict: Verdict): readonly NewCondition[] {
   const quiet = { reason: 'Reconciled', message: '' };
   const newConditions: NewCondition[] = [
     { type: 'Ready', status: ready, reason, message },
-    {
-      type: 'Reconciling',
-      status: reconciling ? 'True' : 'False',
-      ...(reconciling ? { reason, message } : quiet),
-    },
+    reconcilingCondition(reconciling, reconciling === false ? quiet : { reason, message }),
     { type: 'Stalled', status: stalled ? 'True' : 'False', ...(stalled ? { reason, message } : quiet) },
   ];
   if (topic.spec.paused) {
@@ -166,12 +165,18 @@ function verdictOf(topic: Topic, finding: Finding, badDisks: readonly number[]):
       const { reason } = finding;
       const message = steadyMessage(topic, finding);
       const ready = reason === 'BrokerUnavailable' || reason === 'ClusterNotReady' ? 'Unknown' : 'False';
-      return { ready, reconciling: reason !== 'ClusterOff', stalled: false, reason, message };
+      return {
+        ready,
+        reconciling: reason !== 'ClusterOff' && waitFor(reason),
+        stalled: false,
+        reason,
+        message,
+      };
     }
     case 'going': {
       const { reason, message } = finding;
       const stalled = reason === 'DeletionBlocked';
-      return { ready: 'False', reconciling: !stalled, stalled, reason, message };
+      return { ready: 'False', reconciling: !stalled && waitFor(reason), stalled, reason, message };
     }
   }
 }
@@ -213,17 +218,40 @@ function seenVerdict(
   }
   if (plan.actions.length > 0) {
     const reason = observation.topic === undefined ? 'Creating' : 'Updating';
-    return { ready: 'False', reconciling: true, stalled: false, reason, message: `In progress: ${steps}.` };
+    return {
+      ready: 'False',
+      reconciling: waitFor(reason),
+      stalled: false,
+      reason,
+      message: `In progress: ${steps}.`,
+    };
   }
   const outage = outageOf(observation.topic, badDisks);
-  if (outage !== undefined) return { ready: 'False', reconciling: true, stalled: false, ...outage };
+  if (outage !== undefined)
+    return { ready: 'False', reconciling: waitFor(outage.reason), stalled: false, ...outage };
   const waitsFor =
     plan.waitsFor ?? (observation.topic?.fold?.phase === 'Fold' ? 'the partitions to close' : undefined);
   if (waitsFor !== undefined) {
     const message = `The change to ${topic.spec.partitions} partitions waits for ${waitsFor}.`;
-    return { ready: 'False', reconciling: true, stalled: false, reason: 'Updating', message };
+    const cure =
+      'See status.fold and status.ordering. Let the consumer groups catch up, or set spec.partitions back.';
+    const reconciling = waitFor('Updating', {
+      cure,
+      progress: waitsFor,
+      extraMs: copyMsMax(observation.topic),
+    });
+    return { ready: 'False', reconciling, stalled: false, reason: 'Updating', message };
   }
   return replicationVerdict(topic, observation.topic) ?? healthVerdict(observation.topic);
+}
+
+/**
+ * A Topic sees a copy only when it is complete. So it allows a second for each megabyte. The size is rounded up
+ * to a power of two, so that new records seldom move the deadline.
+ */
+function copyMsMax(observed: ObservedTopic | undefined): number {
+  const bytes = (observed?.partitions ?? []).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  return 1_000 * 2 ** Math.ceil(Math.log2(Math.max(bytes / 1e6, 1_000)));
 }
 
 /** Tells how far the brokers are with a new number of replicas. Undefined if the number is right. */
@@ -233,7 +261,8 @@ function replicationVerdict({ spec }: Topic, observed: ObservedTopic | undefined
   const done = partitions.filter(({ replicas }) => replicas.length === wanted).length;
   if (wanted === undefined || done === partitions.length) return undefined;
   const message = `${done} of ${partitions.length} partitions have ${wanted} replicas. The brokers change the others.`;
-  return { ready: 'False', reconciling: true, stalled: false, reason: 'Updating', message };
+  const reconciling = waitFor('Updating', { progress: message, extraMs: copyMsMax(observed) });
+  return { ready: 'False', reconciling, stalled: false, reason: 'Updating', message };
 }
 
 function healthVerdict(observed: ObservedTopic | undefined): Verdict {

@@ -11,8 +11,8 @@ import type { UserStatus } from '../api/v1alpha1/user.ts';
 import { availabilityOf, BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import { clusterKeyOf, confirmedCluster } from '../runtime/cluster-lookup.ts';
 import { ownerWaitWords } from '../runtime/conflicts/owner-wait.ts';
-import { isNewlyStalled, withGraceForMissing } from '../runtime/applied-together.ts';
-import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
+import { newStall, withGraceForMissing } from '../runtime/applied-together.ts';
+import { conditionOf } from '../runtime/conditions.ts';
 import { type ControllerDeps, TerminalError } from '../runtime/controller.ts';
 import { sameJson } from '../runtime/equality.ts';
 import { isProtected, protect, release } from '../runtime/finalizers.ts';
@@ -28,6 +28,7 @@ import { certificateIdOf, principalOf, userNameOf } from './identity.ts';
 import type { NameClaims } from './name-claims.ts';
 import { certificateIdsOf, isOwner, type UserOwner } from './owner.ts';
 import { isUnlimited, noCluster, type Permission, permissionOf } from './permission.ts';
+import { timedConditions, withoutWait } from '../runtime/waits/deadline.ts';
 
 export interface UserDependencies extends SecretDependencies, Pick<ControllerDeps, 'stores' | 'events'> {
   readonly admin: UserAdmin;
@@ -286,16 +287,16 @@ export class UserReconciliation {
     const { clock, events } = this.#deps;
     const { generation = 0 } = this.#user.metadata;
     const before = this.#status.conditions;
-    const conditions = mergeConditions(before, summaryConditions(summary), {
+    const timed = timedConditions(this.#status, summaryConditions(summary), {
       generation,
       now: rfc3339(clock.wall()),
     });
-    this.#status = { ...this.#status, observedGeneration: generation, conditions };
+    this.#status = { ...withoutWait(this.#status), observedGeneration: generation, ...timed };
     await this.#write();
     const isNewlyOpen =
       summary.reason === 'AccessNotEnforced' && conditionOf(before, 'Ready')?.reason !== summary.reason;
-    if (isNewlyOpen || isNewlyStalled(summary, before))
-      events.warning(this.#user, summary.reason, summary.message);
+    const news = isNewlyOpen ? summary : newStall(timed.conditions, before);
+    if (news !== undefined) events.warning(this.#user, news.reason, news.message);
     if (
       summary.message.endsWith(newlineWarning) &&
       conditionOf(before, 'Ready')?.message.endsWith(newlineWarning) !== true

@@ -1,7 +1,7 @@
 /** BrokerBackup: VolumeSnapshots of all brokers of a cluster, taken together. */
 import { type Field, fields, int32, list, optional, text, time } from '../schema.ts';
 import { type LocalClusterRef, localClusterRef, observedGeneration } from './common.ts';
-import { type Condition, conditions } from './conditions.ts';
+import { type Condition, conditions, type WaitStatus, waitStatus } from './conditions.ts';
 
 export interface BrokerBackupSpec {
   readonly clusterRef: LocalClusterRef;
@@ -21,6 +21,7 @@ export interface BrokerBackupStatus {
   readonly observedGeneration?: number;
   readonly takenAt?: string;
   readonly volumes?: readonly BackupVolume[];
+  readonly wait?: WaitStatus;
   readonly conditions?: readonly Condition[];
 }
 
@@ -68,6 +69,7 @@ export const brokerBackupStatus: Field<BrokerBackupStatus> = fields<BrokerBackup
       }),
     ),
     volumes: optional(list(volume, { description: 'The volumes of all brokers.', maxItems: 1000 })),
+    wait: optional(waitStatus),
     conditions: optional(conditions),
   },
   { description: 'The observed state of the snapshots.' },

@@ -39,7 +39,7 @@ import {
 import { type DeletionPolicy, deletionPolicy, observedGeneration, paused } from './common.ts';
 import { type UserNamespace, userNamespaces } from './user.ts';
 import { type WorkStatus, workStatus } from './work.ts';
-import { type Condition, conditions } from './conditions.ts';
+import { type Condition, conditions, type WaitStatus, waitStatus } from './conditions.ts';
 import { type ConsoleSpec, consoleSpec, type ConsoleStatus, consoleStatus } from './console.ts';
 import { listener, type ListenerSpec, type ListenerStatus, listenerStatus } from './listener.ts';
 import { oidcRules } from './oidc.ts';
@@ -139,6 +139,7 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly security?: SecurityStatus;
   readonly schemaRegistry?: SchemaRegistryStatus;
   readonly console?: ConsoleStatus;
+  readonly wait?: WaitStatus;
   readonly conditions?: readonly Condition[];
 }
 
@@ -437,6 +438,7 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
     security: optional(securityStatus),
     schemaRegistry: optional(schemaRegistryStatus),
     console: optional(consoleStatus),
+    wait: optional(waitStatus),
     conditions: optional(conditions),
   },
   { description: 'The observed state of the brokers.' },

@@ -2,13 +2,13 @@
  * Conditions in the standard form of Kubernetes, with the types that Caudal uses. Reasons are part of the API: programs may wait
  * for them. A message says what happened and what to do next.
  */
-import { type Field, fields, int64, keyedList, optional, text, time, word } from '../schema.ts';
+import { type Field, fields, int64, keyedList, list, optional, text, time, word } from '../schema.ts';
 
 /**
  * Types for all kinds, as in kstatus:
  * - `Ready`: the resource matches its spec and serves.
  * - `Reconciling`: work is in progress.
- * - `Stalled`: nothing changes until somebody acts.
+ * - `Stalled`: somebody must act, or a wait has passed its deadline.
  *
  * Types of some kinds: `Paused`; `StorageMatches`, `WellSpread`, `BucketReady`, `BucketShared`, `ConsoleReady` and `GroupAccessReady`
  * (BrokerCluster); `Lagging`, `LosingRecords` and `ScaleActive` (ConsumerGroup); `CaughtUp` and `Promoted` (Mirror).
@@ -42,13 +42,45 @@ export interface Condition {
   readonly message: string;
 }
 
-/** A condition as a controller decides it. Merging it into the previous conditions adds times and generations. */
-export interface NewCondition {
-  readonly type: ConditionType;
-  readonly status: ConditionStatus;
-  readonly reason: string;
-  readonly message: string;
+/** The end of a wait. `runtime/waits` has the limits, and applies them. */
+export interface Wait {
+  /** The longest time without progress. */
+  readonly limitMs: number;
+  /** Sentences that tell a person what to do after that time. */
+  readonly cure: string;
+  /** Any text that changes when the work advances, and only then. */
+  readonly progress: string;
 }
+
+/**
+ * A condition as a controller decides it. Merging it into the previous conditions adds times and generations.
+ * `Reconciling` cannot be true without a `Wait`.
+ */
+export type NewCondition = { readonly reason: string; readonly message: string } & (
+  | { readonly type: Exclude<ConditionType, 'Reconciling'>; readonly status: ConditionStatus }
+  | { readonly type: 'Reconciling'; readonly status: 'False' }
+  | { readonly type: 'Reconciling'; readonly status: 'True'; readonly wait: Wait }
+);
+
+export interface WaitStatus {
+  readonly since: string;
+  readonly deadline: string;
+  readonly states: readonly string[];
+}
+
+export const waitStatesMax = 8;
+
+export const waitStatus: Field<WaitStatus> = fields<WaitStatus>(
+  {
+    since: time({ description: 'Time of the last progress.' }),
+    deadline: time({ description: 'Without further progress, Stalled becomes true at this time.' }),
+    states: list(text({ description: 'A state, in a form that may change.', maxLength: 80 }), {
+      description: 'The last states. A return to one of them is no progress.',
+      maxItems: waitStatesMax,
+    }),
+  },
+  { description: 'The deadline of the present wait. Absent if the operator waits for nothing.' },
+);
 
 const condition: Field<Condition> = fields<Condition>(
   {

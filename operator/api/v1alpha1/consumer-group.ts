@@ -21,7 +21,7 @@ import {
   observedGeneration,
   paused,
 } from './common.ts';
-import { type Condition, conditions } from './conditions.ts';
+import { type Condition, conditions, type WaitStatus, waitStatus } from './conditions.ts';
 import { type RetentionStatus, retentionStatus } from './group-retention.ts';
 import { type ScaleSpec, scaleSpec, type ScaleStatus, scaleStatus } from './group-scale.ts';
 import { type BacklogStatus, backlogStatus, type ShareSpec, shareSpec } from './group-share.ts';
@@ -123,6 +123,7 @@ export interface ConsumerGroupStatus {
   readonly reset?: ResetStatus;
   readonly inheritedReset?: string;
   readonly scale?: ScaleStatus;
+  readonly wait?: WaitStatus;
   readonly conditions?: readonly Condition[];
 }
 
@@ -409,6 +410,7 @@ export const consumerGroupStatus: Field<ConsumerGroupStatus> = fields<ConsumerGr
     ),
     reset: optional(resetStatus),
     scale: optional(scaleStatus),
+    wait: optional(waitStatus),
     conditions: optional(conditions),
   },
   { description: 'The observed state of the group.' },

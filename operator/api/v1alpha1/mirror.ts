@@ -19,7 +19,7 @@ import {
   localClusterRef,
   observedGeneration,
 } from './common.ts';
-import { type Condition, conditions } from './conditions.ts';
+import { type Condition, conditions, type WaitStatus, waitStatus } from './conditions.ts';
 
 const loginTypes = ['scram-sha-512', 'scram-sha-256', 'plain', 'tls'] as const;
 
@@ -83,6 +83,7 @@ export interface MirrorStatus {
   readonly problems?: readonly MirrorFinding[];
   readonly inheritedPromotion?: string;
   readonly donePromotion?: string;
+  readonly wait?: WaitStatus;
   readonly conditions?: readonly Condition[];
 }
 
@@ -264,6 +265,7 @@ export const mirrorStatus: Field<MirrorStatus> = fields<MirrorStatus>(
       int32({ description: 'Transactions that a failover aborted. caudal mirror describe lists them.' }),
     ),
     problems: optional(list(finding, { description: 'The first problems of the mirror.', maxItems: 20 })),
+    wait: optional(waitStatus),
     conditions: optional(conditions),
   },
   { description: 'The observed state of the mirror.' },

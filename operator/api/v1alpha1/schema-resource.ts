@@ -7,7 +7,7 @@ import {
   deletionPolicy,
   observedGeneration,
 } from './common.ts';
-import { type Condition, conditions } from './conditions.ts';
+import { type Condition, conditions, type WaitStatus, waitStatus } from './conditions.ts';
 
 const types = ['AVRO', 'PROTOBUF', 'JSON'] as const;
 
@@ -53,6 +53,7 @@ export interface SchemaStatus {
   readonly compatibility?: SubjectLevel;
   readonly compatibilityPolicy?: SubjectPolicy;
   readonly problems?: readonly string[];
+  readonly wait?: WaitStatus;
   readonly conditions?: readonly Condition[];
 }
 
@@ -197,6 +198,7 @@ export const schemaStatus: Field<SchemaStatus> = fields<SchemaStatus>(
         maxItems: 32,
       }),
     ),
+    wait: optional(waitStatus),
     conditions: optional(conditions),
   },
   { description: 'The observed state of the subject.' },

@@ -24,7 +24,7 @@ import {
   observedGeneration,
   paused,
 } from './common.ts';
-import { type Condition, conditions } from './conditions.ts';
+import { type Condition, conditions, type WaitStatus, waitStatus } from './conditions.ts';
 import {
   type FoldSpec,
   foldSpec,
@@ -103,6 +103,7 @@ export interface TopicStatus {
   readonly configKeys?: readonly string[];
   readonly plan?: TopicPlanStatus;
   readonly deletedTopic?: DeletedTopicStatus;
+  readonly wait?: WaitStatus;
   readonly conditions?: readonly Condition[];
 }
 
@@ -357,6 +358,7 @@ export const topicStatus: Field<TopicStatus> = fields<TopicStatus>(
     ),
     plan: optional(plan),
     deletedTopic: optional(deletedTopic),
+    wait: optional(waitStatus),
     conditions: optional(conditions),
   },
   { description: 'The observed state of the topic.' },

@@ -17,7 +17,7 @@ import {
   word,
 } from '../schema.ts';
 import { type ClusterRef, clusterRefAllowedBy, observedGeneration } from './common.ts';
-import { type Condition, conditions } from './conditions.ts';
+import { type Condition, conditions, type WaitStatus, waitStatus } from './conditions.ts';
 import { type CredentialType, credentialTypes } from './listener.ts';
 
 export interface SecretKeyRef {
@@ -82,6 +82,7 @@ export interface UserStatus {
   readonly principal?: string;
   readonly secretName?: string;
   readonly secretVersion?: string;
+  readonly wait?: WaitStatus;
   readonly conditions?: readonly Condition[];
 }
 
@@ -267,6 +268,7 @@ export const userStatus: Field<UserStatus> = fields<UserStatus>(
     secretVersion: optional(
       text({ description: 'The resourceVersion of that Secret when the brokers last got its credential.' }),
     ),
+    wait: optional(waitStatus),
     conditions: optional(conditions),
   },
   { description: 'The observed state of the user.' },

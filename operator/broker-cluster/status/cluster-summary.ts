@@ -308,8 +308,8 @@ function preflightSummary({ plan: { preflight } }: SummaryInput): Summary | unde
     return working('Preflight', message);
   }
   const { pod, why } = preflight.failure;
-  const { kind, reason, message } = failureSummary(pod, why);
-  return { kind, reason, message: `${message} Until then the brokers keep their old template.` };
+  const summary = failureSummary(pod, why);
+  return { ...summary, message: `${summary.message} Until then the brokers keep their old template.` };
 }
 
 /** Brokers that leave, or cannot leave. */

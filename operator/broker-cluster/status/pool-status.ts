@@ -7,7 +7,7 @@ import type { BrokerClusterStatus } from '../../api/v1alpha1/broker-cluster.ts';
 import type { BrokerPoolStatus } from '../../api/v1alpha1/broker-pool.ts';
 import type { NewCondition } from '../../api/v1alpha1/conditions.ts';
 import { withGraceForMissing } from '../../runtime/applied-together.ts';
-import { conditionOf, mergeConditions } from '../../runtime/conditions.ts';
+import { conditionOf, mergeConditions, type UndatedCondition } from '../../runtime/conditions.ts';
 import type { Kubernetes } from '../../runtime/kubernetes.ts';
 import { type BrokerPool, brokerPools } from '../../runtime/resources.ts';
 import { rfc3339 } from '../../runtime/rfc3339.ts';
@@ -35,7 +35,7 @@ function conditionsOf(
   { spec: { replicas, clusterRef } }: BrokerPool,
   cluster: BrokerClusterStatus,
   ready: number,
-): NewCondition[] {
+): UndatedCondition[] {
   return types.map((type) => {
     const { status = 'Unknown', reason = 'Pending' } = conditionOf(cluster.conditions, type) ?? {};
     const count = `${ready} of ${replicas} brokers are ready.`;

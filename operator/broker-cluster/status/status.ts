@@ -10,7 +10,6 @@
  */
 import type { BrokerClusterStatus, BrokerState, BrokerStatus } from '../../api/v1alpha1/broker-cluster.ts';
 import type { NewCondition } from '../../api/v1alpha1/conditions.ts';
-import { mergeConditions } from '../../runtime/conditions.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
 import { summaryConditions } from '../../runtime/summary.ts';
 import type { ConsoleState } from '../console/keeper.ts';
@@ -29,6 +28,7 @@ import { sizeOf } from '../plan/storage-plan.ts';
 import { spreadCondition } from './spread-status.ts';
 import { workOf } from './work-status.ts';
 import { zoneOfNode } from '../plan/zones.ts';
+import { timedConditions } from '../../runtime/waits/deadline.ts';
 
 export interface ClusterStatusInput {
   readonly cluster: BrokerCluster;
@@ -88,7 +88,7 @@ function brokerStatus(broker: BrokerFacts, { cluster, facts, plan }: ClusterStat
 }
 
 const judge = (
-  type: NewCondition['type'],
+  type: 'Paused',
   status: NewCondition['status'],
   { reason, message }: Pick<NewCondition, 'reason' | 'message'>,
 ): NewCondition => ({ type, status, reason, message });
@@ -155,8 +155,8 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
   const { metadata, status: before } = cluster;
   const generation = metadata.generation ?? 0;
   const brokers = facts.brokers.map((broker) => brokerStatus(broker, input));
-  const conditions = mergeConditions(before?.conditions, conditionsOf(input), { generation, now });
-  const ready = conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
+  const timed = timedConditions(before, conditionsOf(input), { generation, now });
+  const ready = timed.conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
   const clusterId = clusterIdOf(cluster, facts) ?? before?.clusterId;
   const usedAnnotations = usedAnnotationsOf(cluster, facts);
   const reconciledBy = ready ? operatorVersion : before?.operatorVersion;
@@ -183,6 +183,6 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     ...securityOf(input),
     ...registryStatus(cluster),
     ...(input.consoleState.addresses && { console: input.consoleState.addresses }),
-    conditions,
+    ...timed,
   };
 }
