@@ -113,9 +113,10 @@ export class BucketCalls {
   }
 
   /** Only for a prefix with few keys. */
-  async keys(prefix: string): Promise<string[]> {
+  async keys(prefix: string, startAfter = ''): Promise<string[]> {
     const keys: string[] = [];
-    for await (const { objects } of this.pages({ prefix })) keys.push(...objects.map(({ key }) => key));
+    for await (const { objects } of this.pages({ prefix, startAfter }))
+      keys.push(...objects.map(({ key }) => key));
     return keys;
   }
 

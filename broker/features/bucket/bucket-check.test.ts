@@ -8,7 +8,7 @@ import type { BucketCalls } from './bucket-calls.ts';
 import { BucketCheck } from './bucket-check.ts';
 
 /** Somebody else deletes the test object before so many listings. */
-async function problemAfter(deletions: number): Promise<string | undefined> {
+async function problemAfter(deletions: number, takesStart = true): Promise<string | undefined> {
   const objects = new Map<string, Uint8Array>();
   const { promise: ended, resolve } = Promise.withResolvers<void>();
   let listings = 0;
@@ -20,7 +20,8 @@ async function problemAfter(deletions: number): Promise<string | undefined> {
       if (!objects.has(key)) throw new ObjectStoreError('not-found', key);
       into.set(objects.get(key)!);
     },
-    keys() {
+    keys(_: string, startAfter = '') {
+      if (startAfter !== '' && !takesStart) throw new ObjectStoreError('other', 'NotImplemented');
       if (listings++ < deletions) objects.clear();
       return [...objects.keys()];
     },
@@ -41,4 +42,8 @@ async function problemAfter(deletions: number): Promise<string | undefined> {
 test('the test of a copied broker is no problem of the bucket, but objects that always vanish are', async () => {
   assert.equal(await problemAfter(1), undefined);
   assert.equal(await problemAfter(Infinity), 'unavailable');
+});
+
+test('a server that refuses start-after fails the test', async () => {
+  assert.equal(await problemAfter(0, false), 'unavailable');
 });

@@ -102,7 +102,8 @@ export class BucketCheck {
     });
     await calls.retry(attempts, () => this.#probe(key, content, (crc ^ 1) >>> 0));
     const keys = await calls.retry(attempts, async () => {
-      const listed = await calls.keys(this.prefix);
+      // Uploads and restore points need a start that is no key. Some gateways refuse it.
+      const listed = await calls.keys(this.prefix, this.prefix);
       if (listed.includes(key)) return listed;
       // It rejects with `not-found` if the object is really gone.
       await calls.get(key, 0, new Uint8Array(content.length));
