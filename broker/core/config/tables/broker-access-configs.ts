@@ -27,7 +27,7 @@ export const brokerAccessConfigDefinitions = [
     importance: 'low',
     scope: 'read-only',
     documentation:
-      'Hosts of Amazon MSK for which this node signs the IAM login of a mirror, with its own credentials of AWS. An item may begin with *. for all hosts of a domain.',
+      'Hosts of Amazon MSK for which this node signs the IAM login of a mirror, with its own credentials of AWS. An item may begin with *. for all hosts of a domain, or with *- for those of a serverless cluster.',
   },
   {
     name: 'authorizer.class.name',

@@ -3,11 +3,16 @@
 
 import type { ConfigValues } from '../../../core/metadata/configs.ts';
 
-/** In an item of `allowed`, a leading `*.` stands for one or more labels. */
+/**
+ * In an item of `allowed`, a leading `*.` stands for one or more labels. A leading `*-` stands for one word,
+ * because the hosts of MSK Serverless are `boot-ID.…` and `b1-ID.…`.
+ */
 export function iamHostProblem(host: string, allowed: readonly string[]): string | undefined {
   const name = host.toLowerCase();
   const matches = (item: string): boolean =>
-    item.startsWith('*.') ? name.endsWith(item.slice(1)) : name === item;
+    item.startsWith('*.')
+      ? name.endsWith(item.slice(1))
+      : name === item || name.replace(/^[a-z0-9]+-/, '*-') === item;
   return /^[a-z0-9.-]+$/.test(name) && allowed.some((item) => matches(item.toLowerCase()))
     ? undefined
     : `The IAM login needs ${host} in caudal.mirror.aws.allowed.hosts of the brokers.`;

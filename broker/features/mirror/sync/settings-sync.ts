@@ -37,7 +37,7 @@ export class SettingsSync {
   }
 
   async #copy(pass: SyncPass, names: readonly string[]): Promise<void> {
-    const answers = await readSettings(pass.source, names);
+    const answers = await readSettings(pass.source, names, pass.mirror);
     const image = pass.image();
     const mirrorSettings = pass.mirror.settings;
     const defaults = defaultSettings(pass.configs.layers(image));
@@ -53,6 +53,10 @@ export class SettingsSync {
         stored: topicOverridesOf(image, topic),
       });
       const reasons = [...plan.notCopied];
+      if (settings.size === 0)
+        reasons.push(
+          'The source cluster does not serve DescribeConfigs, so the defaults of this cluster apply.',
+        );
       const lacksTiering = isTiered(settings) && !pass.configs.topicConfig(image, topic).remoteStorageEnable;
       if (lacksTiering && !isExcludedTopicSetting(mirrorSettings, tiering))
         reasons.push(`${tiering}: the source is tiered, but all records of the copy are on the disks`);

@@ -13,6 +13,7 @@ import {
 } from '../../../../common/protocol/generated/describe-configs.ts';
 import type { MetadataResponse } from '../../../../common/protocol/generated/metadata.ts';
 import { filterOfAllAcls, kafkaPrincipalOf } from '../../../../common/protocol/mirror/foreign-sources.ts';
+import { isExcludedTopicSetting } from '../../../core/config/copied-settings.ts';
 import { configSource } from '../../../core/config/effective-config.ts';
 import { configResourceType } from '../../../core/metadata/configs.ts';
 import { type MirrorImage, sourceClusterIdNote } from '../../../core/metadata/feature-records/mirrors.ts';
@@ -24,6 +25,7 @@ import {
   describeMirrorsRequest,
 } from '../../../../common/protocol/generated/describe-mirrors.ts';
 import type { ReverseMirror } from '../rules/sync/acl-adoption.ts';
+import { SourceRefusal } from '../source/source-problem.ts';
 
 /** Returns the topics by name, without the internal ones. */
 export function sourceTopicsIn({ topics }: MetadataResponse): Map<string, SourceTopic | ApiError> {
@@ -57,10 +59,17 @@ function originOf(source: number): SourceSetting['origin'] {
   return source === configSource.default ? 'default' : 'broker';
 }
 
-/** The result has an entry for each name. */
+/** A wrong default of these settings would delete records that the source keeps. */
+const retentionSettings = ['cleanup.policy', 'retention.ms', 'retention.bytes'];
+
+/**
+ * The result has an entry for each name. Entries are empty only if the source lacks DescribeConfigs, and
+ * `mirror` leaves the retention to the administrator of this cluster.
+ */
 export async function readSettings(
   source: Cluster,
   names: readonly string[],
+  mirror?: MirrorImage,
 ): Promise<Map<string, SourceSettings | ApiError>> {
   const resources = names.map((resourceName) =>
     describeConfigsRequestResource({
@@ -70,6 +79,14 @@ export async function readSettings(
     }),
   );
   const connection = await source.any();
+  if (mirror !== undefined && !connection.serves(describeConfigsApi)) {
+    if (retentionSettings.every((name) => isExcludedTopicSetting(mirror.settings, name)))
+      return new Map(names.map((name) => [name, new Map()]));
+    throw new SourceRefusal(
+      'source-error',
+      `The source cluster does not serve DescribeConfigs. To use the defaults of this cluster, add ${retentionSettings.join()} to topic.properties.exclude.`,
+    );
+  }
   const { results } = await connection.request(describeConfigsApi, describeConfigsRequest({ resources }));
   const byName = new Map(results.map((result) => [result.resourceName, result]));
   const settingsOf = (name: string): SourceSettings | ApiError => {

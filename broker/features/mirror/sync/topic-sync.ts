@@ -88,6 +88,7 @@ async function createTopics(pass: SyncPass, topics: readonly SourceTopic[]): Pro
   const answers = await readSettings(
     pass.source,
     topics.map(({ name }) => name),
+    pass.mirror,
   );
   const problems: SyncProblem[] = [];
   const wanted = topics.flatMap((source) => {

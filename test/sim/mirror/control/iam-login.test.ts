@@ -90,6 +90,14 @@ mirrorStory(
   },
 );
 
+test('an item with *- allows the hosts of one serverless cluster', () => {
+  const labels = ['boot-abc', 'b97-abc', 'boot-xabc', 'boot-x-abc', 'x.boot-abc', 'abc', '-abc'];
+  assert.deepEqual(
+    labels.filter((label) => iamHostProblem(`${label}.c2.example`, ['*-abc.c2.example']) === undefined),
+    ['boot-abc', 'b97-abc'],
+  );
+});
+
 test('an item with *. allows the hosts of its domain, and no others', () => {
   const hosts = [
     'b-1.Shop.example',
