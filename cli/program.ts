@@ -14,6 +14,7 @@ import { completionCommand } from './commands/completion.ts';
 import { consoleCommand } from './commands/console.ts';
 import { consumeCommand } from './commands/consume.ts';
 import { convertCommand } from './commands/convert.ts';
+import { debugCommand } from './commands/debug/debug.ts';
 import { devCommand } from './commands/dev.ts';
 import { featureCommand } from './commands/feature.ts';
 import { groupCommand } from './commands/group.ts';
@@ -65,6 +66,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   schema: schemaCommand,
   cluster: clusterCommand,
   check: checkCommand,
+  debug: debugCommand,
   mirror: mirrorCommand,
   compare: compareCommand,
   feature: featureCommand,

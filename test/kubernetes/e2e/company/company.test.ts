@@ -2,6 +2,7 @@
 import { after, before, describe } from 'node:test';
 import { skipOnOtherClusters } from '../platform.ts';
 import { operatorNamespace, StoryPlatform } from '../story-platform.ts';
+import { describeBundle } from './bundle.ts';
 
 describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, () => {
   const shared = new StoryPlatform();
@@ -10,4 +11,5 @@ describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, 
     await shared.kube(operatorNamespace).install();
   });
   after(() => shared.stop());
+  describeBundle(shared);
 });
