@@ -70,6 +70,7 @@ export async function runOperator(given: OperatorArguments): Promise<void> {
       {
         namespaces: given.namespaces,
         lease: { namespace: given.leaseNamespace ?? access.namespace, name: given.leaseName },
+        deployment: process.env['CAUDAL_OPERATOR_DEPLOYMENT'],
         identity: `${hostname()}_${systemRandom.uuid()}`,
         createControllers: (deps) => createControllers(deps, optionsOf(given)),
         onLost: (text) => ending.request({ text, failed: true }),

@@ -44,6 +44,11 @@ brokers:
   # it to false on OpenShift, which assigns all three itself. A change restarts all brokers.
   fixedUser: true
 
+lease:
+  # -- Install the Lease of the operator with the chart. Set it to false with Argo CD, which does not apply Leases. The operator then
+  # creates it, with its Deployment as the owner.
+  create: true
+
 crds:
   # -- Run a Job at each install and upgrade that updates the custom resource definitions (CRDs) to the version of this chart. Helm
   # itself installs missing CRDs but never updates them. The chart never deletes CRDs. Set it to false if you apply crds/ yourself.

@@ -9,6 +9,7 @@ import { SimClock } from '../../test/sim/world/sim-clock.ts';
 import { SimRandom } from '../../test/sim/world/sim-random.ts';
 import { SimTimers } from '../../test/sim/world/sim-timers.ts';
 import { ApiClient } from './api-client.ts';
+import type { Lease } from './lease-record.ts';
 import { type Leadership, LeaseElector, leaseTimes } from './lease.ts';
 import type { Transport } from './transport.ts';
 
@@ -52,4 +53,45 @@ test('a lease that is acquired after its renewal deadline is not used, and the n
   await timers.run({ untilMs: 2 * leaseTimes.renewDeadlineMs });
   assert.equal(leadership?.holds(), true);
   assert.deepEqual(logged, ['Lease could not be acquired', 'Lease is held']);
+});
+
+test('a new lease belongs to the Deployment, has no owner if that may not be read, and is not created if that is gone', async () => {
+  const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'caudal', uid: 'u1' };
+  for (const [status, expected] of [
+    [200, [[owner]]],
+    [403, [undefined]],
+    [404, []],
+  ] as const) {
+    const timers = new SimTimers();
+    const ports = { timers, clock: new SimClock(timers), metrics: new MetricRegistry(100) };
+    const owners: unknown[] = [];
+    const transport: Transport = {
+      host: 'test',
+      send: async ({ path, body }) => {
+        if (body !== undefined) owners.push((JSON.parse(body) as Lease).metadata.ownerReferences);
+        const ofRead = path === '/apis/apps/v1/namespaces/system/deployments/caudal' ? status : 404;
+        const bytes = (async function* (): AsyncGenerator<Uint8Array> {
+          yield new TextEncoder().encode(body ?? '{"metadata":{"uid":"u1"}}');
+        })();
+        return { status: body === undefined ? ofRead : 201, header: () => undefined, body: bytes };
+      },
+    };
+    const elector = new LeaseElector(
+      {
+        ...ports,
+        api: new ApiClient({ ...ports, transport }),
+        random: new SimRandom(new Prng(1)),
+        logger: silentLogger,
+      },
+      {
+        key: { namespace: 'system', name: 'lease' },
+        identity: 'operator',
+        namespaces: [],
+        deployment: 'caudal',
+      },
+    );
+    void elector.acquire(new AbortController().signal);
+    await timers.run({ untilMs: leaseTimes.retryMs / 2 });
+    assert.deepEqual(owners, expected);
+  }
 });

@@ -13,8 +13,8 @@ import type { Logger } from '../../common/port/logger.ts';
 import type { Random } from '../../common/port/random.ts';
 import type { TimerHandle, Timers } from '../../common/port/timers.ts';
 import { between } from '../runtime/backoff.ts';
-import { isConflict, KubeError, type ObjectKey } from '../runtime/kubernetes.ts';
-import { leases } from '../runtime/resources.ts';
+import { isConflict, KubeError, type KubeObject, type ObjectKey } from '../runtime/kubernetes.ts';
+import { deployments, leases } from '../runtime/resources.ts';
 import { leaderMetrics } from '../runtime/runtime-metrics.ts';
 import { sleep } from '../runtime/waiting.ts';
 import { type ApiClient, type Fence, unreachable } from './api-client.ts';
@@ -47,6 +47,8 @@ export interface LeaseOptions {
   readonly identity: string;
   /** Namespaces that the installation watches; none means all. */
   readonly namespaces: readonly string[];
+  /** The Deployment of the operator, in the namespace of the lease. It owns a lease that this process creates. */
+  readonly deployment?: string | undefined;
   readonly times?: LeaseTimes;
 }
 
@@ -98,9 +100,9 @@ export class LeaseElector {
   /** Tries once to acquire the lease. Returns the leadership, or the identity of the current holder. */
   async #tryToAcquire(signal: AbortSignal): Promise<Leadership | string> {
     const { clock } = this.#deps;
-    const { key, identity, namespaces } = this.#options;
+    const { identity, namespaces } = this.#options;
     const existing = await this.#read(signal);
-    const lease = existing ?? emptyLease(key);
+    const lease = existing ?? (await this.#newLease(signal));
     const holder = holderOf(lease);
     if (holder !== '' && holder !== identity && !this.#hasExpired(lease)) return holder;
     const sentAt = clock.monotonic();
@@ -112,6 +114,33 @@ export class LeaseElector {
     if (clock.monotonic() - sentAt >= this.#times.renewDeadlineMs)
       throw new KubeError(0, 'Timeout', 'the response arrived after the renewal deadline');
     return new LeaseTerm(this.#deps, this.#options, { lease: held, sentAt });
+  }
+
+  /** Without an owner, the lease would outlive its installation, and keep the namespaces from all later ones. */
+  async #newLease(signal: AbortSignal): Promise<Lease> {
+    const { key, deployment: name } = this.#options;
+    const lease = emptyLease(key);
+    if (name === undefined) return lease;
+    try {
+      const { metadata } = await this.#deps.api.request<KubeObject>({
+        method: 'GET',
+        path: objectPath(deployments, { namespace: key.namespace, name }),
+        timeoutMs: this.#times.renewDeadlineMs / 2,
+        signal,
+      });
+      const owner = {
+        apiVersion: deployments.apiVersion,
+        kind: deployments.kind,
+        name,
+        uid: metadata.uid ?? '',
+      };
+      return { ...lease, metadata: { ...lease.metadata, ownerReferences: [owner] } };
+    } catch (error) {
+      // Roles that users wrote for an earlier release lack this permission. A missing Deployment is an uninstall, and gets no lease.
+      if (!(error instanceof KubeError && error.status === 403)) throw error;
+      this.#deps.logger.warn('Lease gets no owner: delete it after an uninstall', { error: error.message });
+      return lease;
+    }
   }
 
   #hasExpired(lease: Lease): boolean {

@@ -42,6 +42,8 @@ export interface OperatorOptions {
   /** Watched namespaces; empty means all. */
   readonly namespaces: readonly string[];
   readonly lease: ObjectKey;
+  /** The name of the Deployment that runs this process. */
+  readonly deployment?: string | undefined;
   /** Unique name of this process. */
   readonly identity: string;
   createControllers(deps: ControllerDeps): readonly Controller[];
@@ -100,6 +102,7 @@ export class OperatorProcess {
       { ...clientDeps, api: new ApiClient({ ...clientDeps, rate: leaseRate }) },
       {
         key: options.lease,
+        deployment: options.deployment,
         identity: options.identity,
         namespaces: options.namespaces,
         ...(options.leaseTimes === undefined ? {} : { times: options.leaseTimes }),

@@ -71,6 +71,10 @@ own:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get, create, update]
+  # The operator's own Deployment becomes the owner of a Lease that it creates.
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [get]
 everywhere:
   # The addresses of nodes, for NodePort listeners, and their zones. The nodes that volumes are on.
   - apiGroups: [""]

@@ -47,6 +47,8 @@ spec:
           env:
             - name: CAUDAL_LOG_LEVEL
               value: {{ .Values.logLevel }}
+            - name: CAUDAL_OPERATOR_DEPLOYMENT
+              value: {{ include "caudal.fullname" . }}
             # The default image of brokers.
             - name: CAUDAL_BROKER_IMAGE
               value: {{ include "caudal.image" . }}

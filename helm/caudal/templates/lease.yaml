@@ -1,4 +1,5 @@
 {{- /* The Lease for the leader election of the operators. It belongs to the chart, so that `helm uninstall` deletes it. */}}
+{{- if ne (toString (.Values.lease).create) "false" }}
 apiVersion: coordination.k8s.io/v1
 kind: Lease
 metadata:
@@ -9,3 +10,4 @@ metadata:
     caudal.dev/installation: ""
   annotations:
     caudal.dev/namespaces: {{ join "," .Values.watchNamespaces | quote }}
+{{- end }}
