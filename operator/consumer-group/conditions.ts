@@ -21,6 +21,7 @@ import { waitFor } from '../runtime/waits/limits.ts';
  * - `reset-unconfirmed`: the reset may have run before a restore or a failover.
  * - `other-protocol`: the spec is that of a share group, but the group is of another type.
  * - `level-too-low`: the spec needs a higher feature level than the cluster has.
+ * - `not-allowed`: the group or a topic is outside the limits of the namespace.
  * - `conflict`: another resource manages the group.
  * - `owner-missing`: the brokers name another resource, which may be applied again.
  * - `deletion-blocked`: the group has members, so it cannot be deleted.
@@ -41,6 +42,7 @@ export type Outcome =
   | { readonly kind: 'reset-unconfirmed' }
   | { readonly kind: 'other-protocol' }
   | { readonly kind: 'level-too-low'; readonly message: string }
+  | { readonly kind: 'not-allowed'; readonly message: string }
   | { readonly kind: 'conflict'; readonly other: string }
   | { readonly kind: 'owner-missing'; readonly owner: string }
   | { readonly kind: 'deletion-blocked' }
@@ -158,6 +160,8 @@ function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): 
     }
     case 'level-too-low':
       return { ready: 'False', reason: 'FeatureLevelTooLow', message: outcome.message, course: 'stuck' };
+    case 'not-allowed':
+      return { ready: 'False', reason: 'NotAllowed', message: outcome.message, course: 'stuck' };
     case 'conflict':
       return {
         ready: 'False',

@@ -8,7 +8,7 @@
  */
 import { resetHistoryConfig } from '../../common/protocol/operator-memory.ts';
 import { BrokerRefusal, BrokersUnavailableError, type ClusterAvailability } from '../runtime/brokers.ts';
-import { availabilityFor, confirmedAvailability } from '../runtime/cluster-lookup.ts';
+import { availabilityFor, confirmedCluster } from '../runtime/cluster-lookup.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { done, type Result } from '../runtime/controller.ts';
 import { deletingMs, isProtected, protect, release } from '../runtime/finalizers.ts';
@@ -21,6 +21,7 @@ import {
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import { conditionsOf, type Outcome, withStableMessages } from './conditions.ts';
 import type { GroupReconciliation } from './group-reconciliation.ts';
+import { groupRefusal, mayManage } from './limits.ts';
 import { otherOwnerOf } from './ownership.ts';
 import { othersFor, wantedSettings } from './plan.ts';
 import { historyIn, ownerIn, withOwner } from './reset-history.ts';
@@ -78,12 +79,15 @@ async function attemptDeletion(pass: GroupReconciliation, deadlineMs: number): P
   const cluster = stores.of<BrokerCluster>(brokerClusters).get(pass.cluster);
   const others = othersFor(group, stores.of<ConsumerGroup>(consumerGroups).list());
   const isManaged = others.some(
-    (other) => other.metadata.namespace === pass.namespace || availabilityFor(other, cluster) !== 'missing',
+    (other) => other.metadata.namespace === pass.namespace || mayManage(other, cluster),
   );
   if (isManaged) return { kind: 'abandoned', why: 'another ConsumerGroup manages it too' };
-  const availability = await pass.of(confirmedAvailability(pass.dependencies, pass.group));
+  const confirmed = await pass.of(confirmedCluster(pass.dependencies, group));
+  const availability = availabilityFor(group, confirmed);
   const permanentReason = permanentReasons[availability];
   if (permanentReason !== undefined) return { kind: 'abandoned', why: permanentReason };
+  if (groupRefusal(group, confirmed) !== undefined)
+    return { kind: 'abandoned', why: 'it is outside the names of this namespace' };
   const attempt: Attempt =
     availability === 'off' ? blockedBy({ kind: 'cluster', availability }) : await tryToDelete(pass);
   return attempt.kind !== 'blocked' || deletingMs(group, pass.dependencies.clock.wall()) < deadlineMs

@@ -4,6 +4,7 @@
  * Invariant: a status is written with the resource version on which it is based. If the store was stale, the write is rejected with
  * Conflict and the reconciliation is retried. So stale data can neither revert nor repeat a later step.
  */
+import type { NewCondition } from '../api/v1alpha1/conditions.ts';
 import type { ConsumerGroupStatus } from '../api/v1alpha1/consumer-group.ts';
 import type { Clock } from '../../common/port/clock.ts';
 import { clusterKeyOf } from '../runtime/cluster-lookup.ts';
@@ -38,6 +39,8 @@ export class GroupReconciliation {
   readonly dependencies: PassDependencies;
   readonly signal: AbortSignal;
   kept: Kept;
+  /** Decided at the start, so that the status records the limits by which this reconciliation has acted. */
+  limitsCondition: NewCondition | undefined;
   #group: ConsumerGroup;
 
   constructor(dependencies: PassDependencies, group: ConsumerGroup, signal: AbortSignal) {

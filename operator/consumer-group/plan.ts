@@ -17,6 +17,8 @@ import type { GroupFacts, GroupSettings, ResetRequest, GroupSettingsChange } fro
 
 export const groupIdOf = ({ spec, metadata }: ConsumerGroup): string => spec.groupId ?? metadata.name;
 
+export const deadLetterTopicConfig = 'errors.deadletterqueue.topic.name';
+
 const isolationLevels = { ReadCommitted: 'read_committed', ReadUncommitted: 'read_uncommitted' } as const;
 
 /** Returns the fields of the spec that are group configurations, by their Kafka names. */
@@ -37,7 +39,7 @@ export function wantedSettings({
     'caudal.share.ordering': share?.ordering?.toLowerCase(),
     'caudal.share.backoff.ms': share?.backoffMs,
     'caudal.share.backoff.max.ms': share?.maxBackoffMs,
-    'errors.deadletterqueue.topic.name': share?.deadLetters?.topic,
+    [deadLetterTopicConfig]: share?.deadLetters?.topic,
     'errors.deadletterqueue.copy.record.enable': share?.deadLetters?.copyRecord,
   };
   return new Map(

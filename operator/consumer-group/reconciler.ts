@@ -26,6 +26,7 @@ import { conditionsOf, laggingCondition, type Outcome, withStableMessages } from
 import { carryOutDeletion, keepFinalizer } from './deletion.ts';
 import { levelShortage } from './feature-levels.ts';
 import { lagEveryMs, offsetsText, totalLag } from './lag-status.ts';
+import { groupRefusal, limitsCondition, mayManage, topicRefusal } from './limits.ts';
 import { type MemberPod, podNames } from './members.ts';
 import {
   type GroupDependencies,
@@ -81,6 +82,9 @@ export class GroupReconciler {
     await keepFinalizer(pass);
     const cluster = this.#dependencies.stores.of<BrokerCluster>(brokerClusters).get(pass.cluster);
     const availability = availabilityFor(group, cluster);
+    pass.limitsCondition = limitsCondition(group, cluster);
+    const message = availability === 'missing' ? undefined : groupRefusal(group, cluster);
+    if (message !== undefined) return this.#updateStatus(pass, { outcome: { kind: 'not-allowed', message } });
     if (availability === 'addressed') return this.#reconcileGroup(pass, cluster);
     return this.#updateStatus(pass, {
       outcome: { kind: 'cluster', availability },
@@ -90,12 +94,14 @@ export class GroupReconciler {
 
   async #reconcileGroup(pass: GroupReconciliation, cluster: BrokerCluster | undefined): Promise<Result> {
     const all = usersOf(this.#dependencies.stores.of<ConsumerGroup>(consumerGroups), pass.cluster);
-    const allowed = all.filter((other) => availabilityFor(other, cluster) !== 'missing');
+    const allowed = all.filter((other) => mayManage(other, cluster));
     let facts: GroupFacts;
     let obstacle: Outcome | undefined;
+    let refusal: string | undefined;
     try {
       facts = await pass.of(this.#dependencies.admin.describe(pass.cluster, pass.groupId));
       obstacle = await claimGroup(pass, allowed, this.#ownerWaits);
+      refusal = await topicRefusal(pass, cluster, facts);
     } catch (error) {
       // An older broker may not support this request. The state of the group is unknown then too.
       if (!(error instanceof BrokersUnavailableError || error instanceof BrokerRefusal)) throw error;
@@ -108,6 +114,12 @@ export class GroupReconciler {
     const { share } = pass.group.spec;
     if (share !== undefined && facts.found && facts.protocol !== 'share')
       return this.#updateStatus(pass, { outcome: { kind: 'other-protocol' }, facts });
+    if (refusal !== undefined)
+      return this.#updateStatus(pass, {
+        outcome: { kind: 'not-allowed', message: refusal },
+        facts,
+        scaling: await carryOutScale(pass, facts, share !== undefined),
+      });
     const applied = pass.group.spec.paused
       ? ({ kind: 'told', facts } as const)
       : await applySpec(pass, facts);
@@ -128,7 +140,13 @@ export class GroupReconciler {
     const lagging = laggingCondition(group.spec, facts === undefined ? undefined : totalLag(facts), before);
     const now = dependencies.clock.wall();
     const losing = facts && losingCondition(group.spec, facts, now);
-    const found = [...conditionsOf(outcome, group.spec), lagging, losing, scaling?.condition];
+    const found = [
+      ...conditionsOf(outcome, group.spec),
+      lagging,
+      losing,
+      scaling?.condition,
+      pass.limitsCondition,
+    ];
     const newConditions = withStableMessages(
       found.filter((condition) => condition !== undefined),
       before,
@@ -196,7 +214,7 @@ async function applySpec(pass: GroupReconciliation, facts: GroupFacts): Promise<
   return refusals[0] ?? (isWaiting ? { kind: 'reset-waiting' } : { kind: 'told', facts, hasEarlyReset });
 }
 
-/** Records an Event for each change of the conditions Lagging, LosingRecords and Stalled. */
+/** Records an Event for each change of the conditions Lagging, LosingRecords, WithinLimits and Stalled. */
 function recordEvents(
   pass: GroupReconciliation,
   before: ConsumerGroup,
@@ -205,6 +223,7 @@ function recordEvents(
   const { events } = pass.dependencies;
   for (const { type, status, reason, message } of conditions) {
     const previous = before.status?.conditions?.find((each) => each.type === type);
+    if (reason === 'OutsideLimits' && previous?.reason !== reason) events.warning(before, reason, message);
     if (type === 'Lagging' && status !== 'Unknown' && previous?.status !== status) {
       if (status === 'True') events.warning(before, 'Lagging', message);
       else if (previous?.status === 'True') events.normal(before, 'CaughtUp', message);

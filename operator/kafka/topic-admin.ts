@@ -69,6 +69,11 @@ export class KafkaTopicAdmin implements TopicAdmin {
     this.#timers = timers;
   }
 
+  async names(cluster: ObjectKey): Promise<readonly string[]> {
+    const { topics } = await withBrokerErrors(() => this.#kafka(cluster).metadata(null));
+    return topics.flatMap(({ name }) => name ?? []);
+  }
+
   async observe(cluster: ObjectKey, name: string): Promise<Observation> {
     for (let tries = 0; tries < observeTries; tries++) {
       const observation = await withBrokerErrors(() => this.#batchersOf(cluster).facts.of(name));

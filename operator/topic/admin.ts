@@ -80,6 +80,8 @@ export interface ObservedDeletion {
   readonly topicId: string;
   readonly deletedAtMs: number;
   readonly expiresAtMs: number;
+  /** Only their number is used. */
+  readonly partitions?: readonly unknown[];
 }
 
 export interface Observation {
@@ -112,6 +114,8 @@ export interface ConfigurationChange {
 }
 
 export interface TopicAdmin {
+  /** Returns the names of all topics. */
+  names(cluster: ObjectKey): Promise<readonly string[]>;
   /** Returns the state of a topic, read after the call. */
   observe(cluster: ObjectKey, name: string): Promise<Observation>;
   /** Returns the state of many topics. Topics that could not be read are missing from the result. */

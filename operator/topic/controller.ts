@@ -48,6 +48,7 @@ const relevantPartsOf = (cluster: BrokerCluster | undefined): string =>
         availabilityOf(cluster),
         bootstrapOf(cluster) ?? '',
         cluster.spec.allowedNamespaces ?? [],
+        cluster.spec.userNamespaces ?? [],
         cluster.status?.brokers?.map(({ id, version, ready }) => [id, version, ready]) ?? [],
         brokersWithDiskProblem(cluster),
       ]);

@@ -5,11 +5,19 @@
  * Invariants:
  * - A topic is deleted by its id, and only with policy Delete.
  * - The resource must own the topic by its uid, and the guards `deleteIfEmpty` and `deleteIfUnused` must allow the deletion.
- * - A topic that another resource names is not deleted. It passes to that resource.
+ * - A topic that another resource names is not deleted. It passes to that resource, unless that is in another,
+ *   limited namespace. A resource that may not use the name does not count.
  * - The finalizer is removed if the cluster is deleted, and at the deadline if the brokers do not respond.
  */
+import { nameRefusal } from '../runtime/access/namespace-limits.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
-import { availabilityFor, clusterKeyOf, confirmedAvailability, usersOf } from '../runtime/cluster-lookup.ts';
+import {
+  availabilityFor,
+  clusterKeyOf,
+  confirmedAvailability,
+  limitsOf,
+  usersOf,
+} from '../runtime/cluster-lookup.ts';
 import { done, type Result } from '../runtime/controller.ts';
 import {
   deletingMs,
@@ -105,6 +113,11 @@ async function tryToDelete(
     const guard = await guardOf(dependencies, topic, observed);
     signal.throwIfAborted();
     const successor = successorOf(dependencies, topic);
+    if (successor === 'limited') {
+      const message = `Topic ${name} is not deleted: a Topic of another namespace names it too. That one can adopt it after an administrator has removed the setting caudal.owner.`;
+      events.warning(topic, 'TopicKept', message);
+      return undefined;
+    }
     if (successor !== undefined) {
       await admin.own(cluster, name, ownerText(successor));
       const message = `Topic ${name} is not deleted: it passes to ${ownerWords(ownerText(successor))}, which names it too.`;
@@ -125,17 +138,22 @@ async function tryToDelete(
   return undefined;
 }
 
-/** Returns another resource that names the topic and may use the cluster. One of the same namespace comes first. */
-function successorOf({ stores }: TopicControllerDependencies, topic: Topic): Topic | undefined {
+/** Returns another resource that names the topic and may use the cluster. One of the same namespace comes first. `limited`: none may take it. */
+function successorOf({ stores }: TopicControllerDependencies, topic: Topic): Topic | 'limited' | undefined {
   const key = clusterKeyOf(topic);
   const cluster = stores.of<BrokerCluster>(brokerClusters).get(key);
   const others = usersOf(stores.of<Topic>(topics), key).filter(
     (other) => topicNameOf(other) === topicNameOf(topic) && other.metadata.deletionTimestamp === undefined,
   );
-  return (
-    others.find(({ metadata }) => metadata.namespace === topic.metadata.namespace) ??
-    others.find((other) => availabilityFor(other, cluster) !== 'missing')
-  );
+  const neighbour = others.find(({ metadata }) => metadata.namespace === topic.metadata.namespace);
+  if (neighbour !== undefined || cluster === undefined) return neighbour;
+  let isWanted = false;
+  for (const other of others.filter((one) => availabilityFor(one, cluster) !== 'missing')) {
+    const limits = limitsOf(other, cluster);
+    if (limits === undefined) return other;
+    isWanted ||= nameRefusal(limits, 'topic', topicNameOf(topic)) === undefined;
+  }
+  return isWanted ? 'limited' : undefined;
 }
 
 /**

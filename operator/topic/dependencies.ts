@@ -48,6 +48,7 @@ export async function writeTopicStatus(
   if (written.kind !== 'written') return topic;
   recordProblem(events, topic, status);
   recordDeletedTopic(events, topic, status, finding);
+  recordOutsideLimits(events, topic, status);
   recordLostOrder(events, topic, status);
   recordNoSpareReplica(events, topic, status);
   return written.object;
@@ -71,6 +72,12 @@ function recordDeletedTopic(
   if (deletedTopic === undefined || deletedTopic.id === topic.status?.deletedTopic?.id) return;
   if (!hasChosen(topic, deletedTopic, presentIdOf(finding)))
     events.warning(topic, 'DeletedTopicKept', undeleteAdvice(topic, deletedTopic));
+}
+
+function recordOutsideLimits(events: EventRecorder, topic: Topic, status: TopicStatus): void {
+  const warning = conditionOf(status.conditions, 'WithinLimits');
+  if (warning !== undefined && conditionOf(topic.status?.conditions, 'WithinLimits') === undefined)
+    events.warning(topic, warning.reason, warning.message);
 }
 
 function recordLostOrder(events: EventRecorder, topic: Topic, { ordering }: TopicStatus): void {

@@ -57,6 +57,8 @@ export interface TopicPlan {
   readonly forecast: FoldForecast | undefined;
   /** The reason why the number of partitions cannot change yet. */
   readonly waitsFor: string | undefined;
+  /** The reason why the topic is outside the limits of its namespace, although it stays managed. */
+  readonly warning?: string | undefined;
 }
 
 export interface Situation {
@@ -160,12 +162,12 @@ export const replicasOf = ({ partitions }: ObservedTopic): number =>
 interface Parts {
   readonly actions?: readonly Action[];
   readonly problems?: readonly Problem[];
-  readonly ownership?: Ownership;
+  readonly ownership?: Ownership | undefined;
   readonly forecast?: FoldForecast | undefined;
   readonly waitsFor?: string | undefined;
 }
 
-function planned(topic: Topic, observed: ObservedTopic | undefined, parts: Parts): TopicPlan {
+export function planned(topic: Topic, observed: ObservedTopic | undefined, parts: Parts): TopicPlan {
   const { actions = [], problems = [], ownership, forecast, waitsFor } = parts;
   const steps = actions.flatMap((action) => stepsOf(action, topic, observed)).slice(0, stepsMax);
   const move = actions.find((action) => ['grow', 'fold', 'unfold'].includes(action.kind)) as

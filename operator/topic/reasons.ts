@@ -3,6 +3,8 @@
 /** A problem that the user must fix. The rest of the spec is still applied. */
 export type ProblemReason =
   | 'Conflict'
+  | 'NotAllowed'
+  | 'LimitExceeded'
   | 'TopicIdChanged'
   | 'CannotUndelete'
   | 'PartitionsCannotShrink'

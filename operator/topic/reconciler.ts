@@ -1,7 +1,7 @@
 /**
  * Reconciles a Topic resource: read the topic, plan the changes, write the plan to the status, apply it, read the topic again,
- * update the status. The only state in memory is how often the same plan has repeated, for the back-off in a conflict with another
- * program.
+ * update the status. The state in memory is the usage of namespaces, and how often the same plan has repeated, for the back-off
+ * in a conflict with another program.
  *
  * Invariants:
  * - A necessary finalizer is added before anything is changed in the brokers.
@@ -21,11 +21,13 @@ import { parseRfc3339 } from '../runtime/rfc3339.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import type { Observation } from './admin.ts';
 import { keepFinalizer, removeTopic } from './deletion.ts';
+import { limitedPlanOf, peakOf } from './limited-plan.ts';
 import { NameLocks } from './name-locks.ts';
+import { NamespaceUsage, readingMs } from './namespace-usage.ts';
 import { confirmedOwnerIsGone } from './owner-lookup.ts';
 import { ownerWords } from './owner.ts';
 import { foldToForecast } from './partition-plan.ts';
-import { type TopicPlan, planOf, topicNameOf } from './plan.ts';
+import { type TopicPlan, topicNameOf } from './plan.ts';
 import type { ClusterReason } from './reasons.ts';
 import { carryOut } from './steps.ts';
 import { jittered, writeTopicStatus, type TopicControllerDependencies } from './dependencies.ts';
@@ -63,9 +65,11 @@ export class TopicReconciler {
   readonly #locks = new NameLocks();
   readonly #conflicts: ConflictBackoff;
   readonly #ownerWaits: OwnerWaits;
+  readonly #usage: NamespaceUsage;
 
   constructor(dependencies: TopicControllerDependencies) {
     this.#dependencies = dependencies;
+    this.#usage = new NamespaceUsage(dependencies);
     this.#conflicts = new ConflictBackoff(dependencies.clock);
     this.#ownerWaits = new OwnerWaits(dependencies.clock);
   }
@@ -120,7 +124,7 @@ export class TopicReconciler {
     if (plan.actions.length === 0 || topic.spec.paused || !approved) {
       const current = await this.#restoreFinalizer(topic, plan);
       await writeTopicStatus(this.#dependencies, current, finding);
-      return done;
+      return resultAtRest(plan);
     }
     const waitMs = this.#conflicts.delayMs(keyOfTopic(topic), plan.id);
     if (waitMs > 0) return { requeueAfterMs: waitMs };
@@ -145,7 +149,7 @@ export class TopicReconciler {
       acted: true,
     });
     if (refusals.length > 0) return { requeueAfterMs: jittered(rejectedRetryMs, this.#dependencies.random) };
-    return after.plan.actions.length > 0 ? { requeueAfterMs: changedMeanwhileMs } : done;
+    return after.plan.actions.length > 0 ? { requeueAfterMs: changedMeanwhileMs } : resultAtRest(after.plan);
   }
 
   #plannedBrokers(topic: Topic): number {
@@ -182,7 +186,15 @@ export class TopicReconciler {
     const fold = observation.topic && foldToForecast(topic, observation.topic);
     const forecast = fold && (await admin.forecast(cluster, name, fold));
     const plannedBrokers = this.#plannedBrokers(topic);
-    return { observation, plan: planOf({ topic, observation, ownerIsGone, plannedBrokers, forecast }) };
+    const situation = { topic, observation, ownerIsGone, plannedBrokers, forecast };
+    const resource = this.#dependencies.stores.of<BrokerCluster>(brokerClusters).get(cluster);
+    // Without the cluster, its limits are unknown.
+    if (resource === undefined) throw new BrokersUnavailableError('the BrokerCluster is gone');
+    const room = await this.#usage.roomOf(topic, resource);
+    const plan = limitedPlanOf(situation, resource, room?.others());
+    if (plan.actions.length > 0 && !topic.spec.paused && isApproved(topic, plan))
+      room?.reserve(peakOf(situation, plan.actions));
+    return { observation, plan };
   }
 
   /** Restores the finalizer that the deletion policy needs, in case it was removed. */
@@ -208,6 +220,10 @@ export class TopicReconciler {
     return { requeueAfterMs: jittered(againMs, random) };
   }
 }
+
+/** No event tells a Topic that its namespace has room again. */
+const resultAtRest = ({ problems }: TopicPlan): Result =>
+  problems.some(({ reason }) => reason === 'LimitExceeded') ? { requeueAfterMs: readingMs } : done;
 
 const keyOfTopic = ({ metadata }: Topic): string =>
   keyText({ namespace: metadata.namespace ?? '', name: metadata.name });

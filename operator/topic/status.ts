@@ -6,6 +6,7 @@
  */
 import type { NewCondition, Wait } from '../api/v1alpha1/conditions.ts';
 import type { PartitionStatus, TopicPlanStatus, TopicStatus } from '../api/v1alpha1/topic.ts';
+import { lastLimitsCondition, outsideLimits } from '../runtime/access/namespace-limits.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { sameJson } from '../runtime/equality.ts';
 import type { Topic } from '../runtime/resources.ts';
@@ -61,15 +62,22 @@ export function statusOf(
 ): TopicStatus {
   const generation = topic.metadata.generation ?? 0;
   const { wait: _wait, ...rest } = topic.status ?? {};
-  const deletedTopic = finding.kind === 'seen' ? deletedTopicStatusOf(topic, finding.observation) : undefined;
   const verdict = verdictOf(topic, finding, badDisks);
+  const deletedTopic =
+    finding.kind === 'seen' && verdict.reason !== 'NotAllowed'
+      ? deletedTopicStatusOf(topic, finding.observation)
+      : undefined;
   const message = deletedTopic
     ? `${verdict.message} ${deletedTopicWords(topic, deletedTopic, presentIdOf(finding))}`.trimEnd()
     : verdict.message;
-  const timed = timedConditions(topic.status, conditionsOf(topic, { ...verdict, message }), {
-    generation,
-    now,
-  });
+  const timed = timedConditions(
+    topic.status,
+    [...conditionsOf(topic, { ...verdict, message }), ...limitsWarning(topic, finding)],
+    {
+      generation,
+      now,
+    },
+  );
   if (finding.kind !== 'seen') return { ...rest, observedGeneration: generation, ...timed };
   const { observation, plan } = finding;
   const observed = plan.ownership?.kind === 'ours' ? observation.topic : undefined;
@@ -89,6 +97,13 @@ export function statusOf(
     ...(deletedTopic && { deletedTopic }),
     ...timed,
   });
+}
+
+function limitsWarning({ status }: Topic, finding: Finding): readonly NewCondition[] {
+  if (finding.kind === 'seen')
+    return finding.plan.warning === undefined ? [] : [outsideLimits(finding.plan.warning)];
+  const last = lastLimitsCondition(status?.conditions);
+  return last === undefined ? [] : [last];
 }
 
 function facts(observed: ObservedTopic): Partial<TopicStatus> {

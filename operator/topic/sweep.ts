@@ -18,9 +18,10 @@ import { sameStatus } from '../runtime/status-writing.ts';
 import type { Observation } from './admin.ts';
 import { brokersWithDiskProblem } from './availability.ts';
 import { hasRightFinalizer } from './deletion.ts';
+import { limitedPlanOf } from './limited-plan.ts';
 import { ownerSeemsGone } from './owner-lookup.ts';
 import { foldToForecast } from './partition-plan.ts';
-import { planOf, topicNameOf } from './plan.ts';
+import { topicNameOf } from './plan.ts';
 import { statusOf } from './status.ts';
 import type { TopicControllerDependencies } from './dependencies.ts';
 
@@ -104,7 +105,11 @@ export class Sweep {
     const { stores, clock } = this.#dependencies;
     const ownerIsGone = ownerSeemsGone(stores.of<Topic>(topics), topic, observation);
     const cluster = stores.of<BrokerCluster>(brokerClusters).get(clusterKeyOf(topic));
-    const plan = planOf({ topic, observation, ownerIsGone, plannedBrokers: plannedBrokersOf(cluster) });
+    // The other topics of the namespace are not counted here. So a Topic that their sum affects is always enqueued.
+    const plan = limitedPlanOf(
+      { topic, observation, ownerIsGone, plannedBrokers: plannedBrokersOf(cluster) },
+      cluster,
+    );
     if (plan.actions.length > 0 && !topic.spec.paused && topic.spec.approval === 'Automatic') return true;
     if (plan.ownership?.kind === 'ours' && !hasRightFinalizer(topic) && !topic.spec.paused) return true;
     const finding = { kind: 'seen', observation, plan, refusals: [], approved: false, acted: false } as const;

@@ -291,7 +291,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
     allowedNamespaces: optional(
       set(text({ description: 'A namespace, or * for all.', minLength: 1, maxLength: 63 }), {
         description:
-          'Other namespaces whose Topics, ConsumerGroups and Schemas may refer to this cluster. They can create, change and delete any topic or subject that no resource manages.',
+          'Other namespaces whose Topics, ConsumerGroups and Schemas may refer to this cluster. Unless userNamespaces limits them, they can take over, change and delete any topic.',
         maxItems: 256,
       }),
     ),

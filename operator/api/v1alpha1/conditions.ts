@@ -11,7 +11,8 @@ import { type Field, fields, int64, keyedList, list, optional, text, time, word 
  * - `Stalled`: somebody must act, or a wait has passed its deadline.
  *
  * Types of some kinds: `Paused`; `StorageMatches`, `WellSpread`, `BucketReady`, `BucketShared`, `ConsoleReady` and `GroupAccessReady`
- * (BrokerCluster); `Lagging`, `LosingRecords` and `ScaleActive` (ConsumerGroup); `CaughtUp` and `Promoted` (Mirror).
+ * (BrokerCluster); `Lagging`, `LosingRecords` and `ScaleActive` (ConsumerGroup); `CaughtUp` and `Promoted` (Mirror);
+ * `WithinLimits` (Topic and ConsumerGroup).
  */
 export type ConditionType =
   | 'Ready'
@@ -24,6 +25,7 @@ export type ConditionType =
   | 'BucketShared'
   | 'ConsoleReady'
   | 'GroupAccessReady'
+  | 'WithinLimits'
   | 'Lagging'
   | 'LosingRecords'
   | 'ScaleActive'

@@ -90,6 +90,8 @@ export interface UserNamespace {
   readonly namespace: string;
   readonly userNames: readonly string[];
   readonly resourceNames?: readonly string[];
+  readonly maxPartitions?: number;
+  readonly maxStoredBytes?: number;
   readonly quotas?: UserQuotas;
 }
 
@@ -285,13 +287,26 @@ export const userNamespaces: Field<readonly UserNamespace[]> = keyedList(
       resourceNames: optional(
         set(namePattern('A name, or its beginning with *.'), {
           description:
-            'The topics, groups and transactional ids that they may allow themselves. If omitted, the same as userNames. They get no rights on the cluster itself. The same names limit the subjects of the namespace’s Schemas.',
+            'The topics, groups and transactional ids that they may allow themselves. If omitted, the same as userNames. They get no rights on the cluster itself. The same names limit the namespace’s Topics, ConsumerGroups and Schemas.',
           maxItems: 256,
+        }),
+      ),
+      maxPartitions: optional(
+        int32({
+          description: 'The partitions that its Topics may have together. If omitted, there is no limit.',
+          minimum: 0,
+        }),
+      ),
+      maxStoredBytes: optional(
+        int64({
+          description:
+            'The bytes that its Topics may keep together, without replicas. Each new Topic then needs retention.bytes, which counts once for each partition.',
+          minimum: 0,
         }),
       ),
       quotas: quotas('The quotas of each of its Users. A User may lower them, and may set no others.'),
     },
-    { description: 'The limits for the Users of a namespace.' },
+    { description: 'The limits of a namespace.' },
   ),
   {
     description:

@@ -35,6 +35,8 @@ export class ControllerDriver {
   readonly clock: Clock = new SimClock(this);
   /** All passes, with the error of each failed one. */
   readonly passes: Pass[] = [];
+  /** The key of the pass that runs, or of the last one. */
+  currentKey: ObjectKey | undefined;
   readonly #kubernetes: MemoryKubernetes;
   readonly #prng: Prng | undefined;
   readonly #controllers: Controller[] = [];
@@ -114,6 +116,7 @@ export class ControllerDriver {
   async #pass(item: Item): Promise<void> {
     const name = nameOf(item);
     this.#due.delete(name);
+    this.currentKey = item.key;
     let error: unknown;
     try {
       const { requeueAfterMs } = await item.controller.reconcile(item.key, this.#stop.signal);

@@ -85,6 +85,10 @@ export class MemoryTopics implements TopicAdmin, BrokerChanges {
 
   // Interface for the controller.
 
+  names(): Promise<readonly string[]> {
+    return this.#call({ call: 'observeAll', what: 'names' }, () => [...this.topics.keys()]);
+  }
+
   observe(_cluster: ObjectKey, name: string): Promise<Observation> {
     return this.#call({ call: 'observe', what: name }, () => this.#observation(name));
   }
@@ -209,7 +213,14 @@ export class MemoryTopics implements TopicAdmin, BrokerChanges {
     if (topic !== undefined && this.undeleteMs > 0) {
       const deletedAtMs = this.#deletions++;
       const expiresAtMs = deletedAtMs + this.undeleteMs;
-      this.deleted.unshift({ name, topic, topicId: topic.topicId, deletedAtMs, expiresAtMs });
+      this.deleted.unshift({
+        name,
+        topic,
+        topicId: topic.topicId,
+        partitions: topic.partitions,
+        deletedAtMs,
+        expiresAtMs,
+      });
     }
     this.topics.delete(name);
     this.users.delete(name);

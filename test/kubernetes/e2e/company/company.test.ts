@@ -3,6 +3,7 @@ import { after, before, describe } from 'node:test';
 import { skipOnOtherClusters } from '../platform.ts';
 import { operatorNamespace, StoryPlatform } from '../story-platform.ts';
 import { describeBundle } from './bundle.ts';
+import { describeTeams } from './teams.ts';
 
 describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, () => {
   const shared = new StoryPlatform();
@@ -12,4 +13,5 @@ describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, 
   });
   after(() => shared.stop());
   describeBundle(shared);
+  describeTeams(shared);
 });
