@@ -277,8 +277,8 @@ spec:
                     description: A namespace, or * for all.
                     minLength: 1
                   x-kubernetes-list-type: set
-                  description: Other namespaces whose Topics, ConsumerGroups and Schemas may refer to this cluster. They can create,
-                    change and delete any topic or subject that no resource manages.
+                  description: Other namespaces whose Topics, ConsumerGroups and Schemas may refer to this cluster. Unless userNamespaces
+                    limits them, they can take over, change and delete any topic.
                   maxItems: 256
                 userNamespaces:
                   type: array
@@ -311,9 +311,20 @@ spec:
                           pattern: ^[^*]*[*]?$
                         x-kubernetes-list-type: set
                         description: The topics, groups and transactional ids that they may allow themselves. If omitted, the same as userNames.
-                          They get no rights on the cluster itself. The same names limit the subjects of the namespace’s
-                          Schemas.
+                          They get no rights on the cluster itself. The same names limit the namespace’s Topics,
+                          ConsumerGroups and Schemas.
                         maxItems: 256
+                      maxPartitions:
+                        type: integer
+                        format: int32
+                        description: The partitions that its Topics may have together. If omitted, there is no limit.
+                        minimum: 0
+                      maxStoredBytes:
+                        type: integer
+                        format: int64
+                        description: The bytes that its Topics may keep together, without replicas. Each new Topic then needs retention.bytes,
+                          which counts once for each partition.
+                        minimum: 0
                       quotas:
                         type: object
                         properties:
@@ -342,7 +353,7 @@ spec:
                     required:
                       - namespace
                       - userNames
-                    description: The limits for the Users of a namespace.
+                    description: The limits of a namespace.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - namespace

@@ -308,6 +308,31 @@ spec:
                   x-kubernetes-list-type: atomic
                   description: The first problems of the mirror.
                   maxItems: 20
+                wait:
+                  type: object
+                  properties:
+                    since:
+                      type: string
+                      format: date-time
+                      description: Time of the last progress.
+                    deadline:
+                      type: string
+                      format: date-time
+                      description: Without further progress, Stalled becomes true at this time.
+                    states:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 80
+                        description: A state, in a form that may change.
+                      x-kubernetes-list-type: atomic
+                      description: The last states. A return to one of them is no progress.
+                      maxItems: 8
+                  required:
+                    - since
+                    - deadline
+                    - states
+                  description: The deadline of the present wait. Absent if the operator waits for nothing.
                 conditions:
                   type: array
                   items:

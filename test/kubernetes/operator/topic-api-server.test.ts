@@ -308,3 +308,48 @@ test('a second installation changes nothing, and takes over when the first is un
   await makeTopic('shared', 'three');
   await until('the Topic is ready', async () => (await ready('shared', 'three')) === 'True Reconciled');
 });
+
+test('Topics that are reconciled at the same time share the limits of their namespace', {
+  skip,
+}, async (t) => {
+  const namespace = 'limited';
+  await makeNamespace(namespace);
+  await makeCluster(namespace);
+  const limits = {
+    namespace,
+    userNames: ['limited-*', '_*'],
+    maxPartitions: 5,
+    maxStoredBytes: 10_000_000_000,
+  };
+  const patch = JSON.stringify({ spec: { userNamespaces: [limits] } });
+  await kubectl(server.kubeconfig, [
+    '-n',
+    namespace,
+    'patch',
+    'brokercluster/main',
+    '--type=merge',
+    '-p',
+    patch,
+  ]);
+  const spec = { partitions: 2, config: { 'retention.bytes': '100000000' } };
+  const outcomeOf = async (name: string): Promise<string> => {
+    await until(`${name} is decided`, async () =>
+      /True|LimitExceeded|NotAllowed/.test(await ready(namespace, name)),
+    );
+    return ready(namespace, name);
+  };
+  const names = ['a', 'b', 'c'];
+  for (const name of names) await makeTopic(namespace, name, spec);
+  await makeTopic(namespace, 'offsets', { ...spec, topicName: '__consumer_offsets', adoption: 'TakeOver' });
+  let operator = new Operator(namespace);
+  t.after(() => operator.stop());
+  const outcomes = await Promise.all(names.map(outcomeOf));
+  assert.deepEqual(outcomes.toSorted(), ['False LimitExceeded', 'True Reconciled', 'True Reconciled']);
+  assert.equal(await outcomeOf('offsets'), 'False NotAllowed');
+
+  // The next operator has only the brokers to count from.
+  await operator.stop();
+  operator = new Operator(namespace);
+  await makeTopic(namespace, 'd', spec);
+  assert.equal(await outcomeOf('d'), 'False LimitExceeded');
+});

@@ -76,6 +76,8 @@ spec:
           env:
             - name: CAUDAL_LOG_LEVEL
               value: info
+            - name: CAUDAL_OPERATOR_DEPLOYMENT
+              value: caudal-test
             # The default image of brokers.
             - name: CAUDAL_BROKER_IMAGE
               value: caudal:0.4.0

@@ -379,6 +379,12 @@ rules:
     - get
     - create
     - update
+  - apiGroups:
+    - apps
+    resources:
+    - deployments
+    verbs:
+    - get
 ---
 # Source: caudal/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -481,6 +487,8 @@ spec:
           env:
             - name: CAUDAL_LOG_LEVEL
               value: info
+            - name: CAUDAL_OPERATOR_DEPLOYMENT
+              value: caudal-test
             # The default image of brokers.
             - name: CAUDAL_BROKER_IMAGE
               value: caudal:0.4.0

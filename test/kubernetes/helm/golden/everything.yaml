@@ -214,6 +214,12 @@ rules:
     - get
     - create
     - update
+  - apiGroups:
+    - apps
+    resources:
+    - deployments
+    verbs:
+    - get
 ---
 # Source: caudal/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -770,6 +776,8 @@ spec:
           env:
             - name: CAUDAL_LOG_LEVEL
               value: debug
+            - name: CAUDAL_OPERATOR_DEPLOYMENT
+              value: caudal
             # The default image of brokers.
             - name: CAUDAL_BROKER_IMAGE
               value: registry.example.org/team/caudal@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
