@@ -87,7 +87,7 @@ interface PendingCall {
 export class PeerConnection implements StreamHandler {
   readonly address: string;
   session: PeerSession | undefined;
-  readonly #stream: Stream;
+  #stream: Stream;
   readonly #timers: Timers;
   readonly #clientId: string;
   readonly #stamps: PeerStamps | undefined;
@@ -174,6 +174,13 @@ export class PeerConnection implements StreamHandler {
   send(request: PeerRequest): void {
     if (!this.#mustRenew()) this.#write(request);
     else this.#enqueue({ start: () => this.#write(request), onError: () => undefined, timer: undefined });
+  }
+
+  /** For a session that is renewed on a new stream. No request may be in flight. */
+  moveTo(stream: Stream): void {
+    if (this.#failure !== undefined) return stream.destroy();
+    this.#stream.end();
+    this.#stream = stream;
   }
 
   #mustRenew(): boolean {

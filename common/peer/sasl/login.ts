@@ -32,6 +32,8 @@ export interface SaslLogin {
   run(step: SaslStep, host: string): Promise<void>;
   /** The login that Java and release 0.2.0 read from a file of Windows-1252, if it differs. A server may know only that one. */
   readonly misread?: SaslLogin;
+  /** True if the next login can have another principal. A server refuses that on the same connection. */
+  readonly changesPrincipal?: boolean;
 }
 
 /** Everybody knows this text of Kafka, so a hidden word in it would give a password away. */
@@ -57,6 +59,8 @@ export async function loginOf(
     return {
       mechanism: 'OAUTHBEARER',
       run: bearerLogin((await cryptography.tokens()).iamSource(profile), []),
+      // IRSA and Pod Identity give each session of a role another name.
+      changesPrincipal: true,
     };
   }
   const mechanism = mechanismNamed(mechanismKey, given.get(mechanismKey));

@@ -1,5 +1,5 @@
 // A network whose outgoing connections are authenticated by SASL before their owner gets them. If the server limits the session, a
-// PeerConnection authenticates again before its end (KIP-368).
+// PeerConnection authenticates again before its end (KIP-368). A login whose principal can change does so on a new stream.
 
 import type { Clock } from '../../port/clock.ts';
 import type { Cryptography } from '../../port/cryptography.ts';
@@ -149,22 +149,39 @@ function saslConnect(
       }
     };
     const name = { address: addressOf(target), clientId: 'caudal' };
-    const relay = await network.connect(
-      target,
-      (stream) => new Relay(stream, new PeerConnection(stream, { network, timers }, name)),
-    );
-    const first = relay.handler as PeerConnection;
-    await logIn(first).catch((error: unknown) => {
-      first.close();
-      throw error;
-    });
+    const dial = (): Promise<Relay> =>
+      network.connect(
+        target,
+        (stream) => new Relay(stream, new PeerConnection(stream, { network, timers }, name)),
+      );
+    const logInOrClose = (peer: PeerConnection): Promise<void> =>
+      logIn(peer).catch((error: unknown) => {
+        peer.close();
+        throw error;
+      });
+    let relay = await dial();
+    let first = relay.handler as PeerConnection;
+    await logInOrClose(first);
     if (!first.isOpen) throw new ConnectError('closed', `${name.address} closed the connection`);
     const handler = open(relay.stream);
     relay.handler = handler;
+    // The old stream stays with its owner until the end. So the owner still notices a restart of the server.
+    const reconnect = async (owner: PeerConnection): Promise<void> => {
+      const next = await dial();
+      const peer = next.handler as PeerConnection;
+      await logInOrClose(peer);
+      if (!peer.isOpen) return owner.onClose();
+      relay.handler = first;
+      relay = next;
+      first = peer;
+      next.handler = owner;
+      owner.moveTo(next.stream);
+    };
     if (renewAt < Infinity && handler instanceof PeerConnection)
       handler.session = {
         isEnding: () => clock.monotonic() >= renewAt,
         renew: async () => {
+          if (login.changesPrincipal === true) return reconnect(handler);
           // The owner has no request in flight, so all responses belong to the login.
           relay.handler = first;
           try {

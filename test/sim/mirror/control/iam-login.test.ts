@@ -6,10 +6,20 @@ import type { Tokens } from '../../../../common/port/tokens.ts';
 import { iamHostProblem } from '../../../../broker/features/mirror/rules/iam-hosts.ts';
 import { MirrorFixture } from '../../operator/mirror-fixture.ts';
 import { loginAddress, sourceWithLogins } from '../source-files.ts';
-import { alter, createMirror, untilNoProblem, untilProblem } from '../sync/steps.ts';
+import {
+  alter,
+  createMirror,
+  problemsOf,
+  untilMirrored,
+  untilNoProblem,
+  untilProblem,
+} from '../sync/steps.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
 
 const signedHosts = new Set<string>();
+
+/** IRSA and Pod Identity give each new session of a role another name. */
+let sessions = 0;
 
 const tokens: Tokens = {
   verifier: () =>
@@ -17,7 +27,7 @@ const tokens: Tokens = {
   source: () => assert.fail('the IAM login has no token endpoint'),
   iamSource: () => (host) => {
     signedHosts.add(host);
-    return Promise.resolve('signed');
+    return Promise.resolve(`session-${++sessions}`);
   },
 };
 nodeCryptography.tokens = () => Promise.resolve(tokens);
@@ -88,6 +98,28 @@ mirrorStory(
     },
     target,
   },
+);
+
+mirrorStory(
+  'an IAM login is renewed without a problem, although each session has another principal',
+  async (clusters) => {
+    await prepare(clusters);
+    await createMirror(clusters, { ...iam, 'acls.include': '' });
+    await untilMirrored(clusters, 'orders');
+    await untilNoProblem(clusters);
+    const before = sessions;
+    for (let round = 0; round < 200; round++) {
+      await clusters.world.sleep(50);
+      assert.deepEqual(await problemsOf(clusters), []);
+    }
+    assert.ok(sessions >= before + 3);
+    await clusters.source.client.produce('orders', ['b']);
+    await clusters.target.eventually(
+      'the copy goes on',
+      async () => (await clusters.target.client.read('orders')).join() === 'a,b',
+    );
+  },
+  { source: { settings: [...sourceSettings, 'connections.max.reauth.ms=3000'] }, target },
 );
 
 test('an item with *- allows the hosts of one serverless cluster', () => {
