@@ -73,6 +73,12 @@ export interface BrokerDisk {
   readonly freeBytes: number;
 }
 
+/** The file system of a broker's volume. */
+export interface VolumeSpace {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+}
+
 export interface BrokerAdmin {
   identity(address: BrokerAddress): Promise<BrokerIdentity>;
   /**
@@ -84,6 +90,8 @@ export interface BrokerAdmin {
   alter(address: BrokerAddress, brokerId: number, change: SettingsChange): Promise<void>;
   /** Undefined if the disk has failed. */
   disk(address: BrokerAddress): Promise<BrokerDisk | undefined>;
+  /** Unlike `disk`, it lists no replicas. Undefined if the broker cannot tell. */
+  space(address: BrokerAddress): Promise<VolumeSpace | undefined>;
   bucket(address: BrokerAddress): Promise<BucketStatus>;
   overview(address: BrokerAddress): Promise<ClusterOverview>;
   /**

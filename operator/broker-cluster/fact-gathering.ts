@@ -37,6 +37,7 @@ import {
 } from './facts.ts';
 import { isOfFirstOperator, keepsImage } from './settings/first-release.ts';
 import { membersOf } from './plan/members.ts';
+import { mayGrow } from './plan/pool-volumes.ts';
 import { withRestoreSource } from './plan/recovery.ts';
 import * as names from './objects/names.ts';
 import { nodeTlsIn, openListenerOf, wantedNodeTls, withOpenListener } from './security/node-tls.ts';
@@ -116,7 +117,7 @@ export class FactGatherer {
       const found = this.#stores.of<T>(type).get(key);
       return found === undefined || isForeign(found, cluster) ? undefined : found;
     };
-    const brokers = await this.#brokers(cluster);
+    const brokers = await this.#withSpace(cluster, pools, await this.#brokers(cluster));
     const objects = this.#objectsOfBrokers(cluster);
     const overview = await this.#overview(cluster, brokers, objects);
     const places = {
@@ -144,9 +145,12 @@ export class FactGatherer {
       now: this.#clock.wall(),
       serviceAccount: named<ServiceAccount>(serviceAccounts),
       disruptionBudget,
-      evictionHold: await evictionHold({ ...present, members, disruptionBudget }, (ids) =>
-        this.#mayStop(cluster, brokers, ids),
-      ),
+      evictionHold:
+        cluster.spec.podDisruptionBudget === false
+          ? undefined
+          : await evictionHold({ ...present, members, disruptionBudget }, (ids) =>
+              this.#mayStop(cluster, brokers, ids),
+            ),
       services: this.#ours<Service>(services, cluster),
       networkPolicies: this.#ours<NetworkPolicy>(networkPolicies, cluster),
       configMaps: this.#ours<ConfigMap>(configMaps, cluster),
@@ -171,6 +175,20 @@ export class FactGatherer {
     const found = brokers.map(async (broker) => {
       const address = serves(broker) ? addressOf(cluster, broker.pod) : undefined;
       return { ...broker, disk: address && (await responseOf(this.#admin.disk(address))) };
+    });
+    return Promise.all(found);
+  }
+
+  /** If volumes may grow, it also asks brokers that are not ready: a volume can fill up while its broker catches up. */
+  #withSpace(
+    cluster: BrokerCluster,
+    pools: readonly BrokerPool[],
+    brokers: readonly BrokerFacts[],
+  ): Promise<readonly BrokerFacts[]> {
+    const found = brokers.map(async (broker) => {
+      const answer = mayGrow(cluster, pools) ? broker.identity : broker.settings;
+      const address = answer && addressOf(cluster, broker.pod);
+      return { ...broker, space: address && (await responseOf(this.#admin.space(address))) };
     });
     return Promise.all(found);
   }

@@ -12,7 +12,7 @@ import type { Summary } from '../runtime/summary.ts';
 import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import type { Refusal } from './applying.ts';
-import type { BrokerDisk, BrokerIdentity, Setting } from './broker-admin.ts';
+import type { BrokerDisk, BrokerIdentity, Setting, VolumeSpace } from './broker-admin.ts';
 import * as names from './objects/names.ts';
 import type {
   ConfigMap,
@@ -40,6 +40,7 @@ export interface BrokerFacts {
   readonly bucket?: BucketStatus | undefined;
   /** Only read while brokers leave the cluster. */
   readonly disk?: BrokerDisk | undefined;
+  readonly space?: VolumeSpace | undefined;
 }
 
 /** A broker that the cluster has or will have (members.ts). */

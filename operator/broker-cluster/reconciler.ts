@@ -36,6 +36,8 @@ import { type ClusterPlan, desiredObjects, planFor } from './plan/plan.ts';
 import { PodAdmission } from './pod-admission.ts';
 import { kindAndName } from './ownership.ts';
 import { writePoolStatuses } from './status/pool-status.ts';
+import { mayGrow } from './plan/pool-volumes.ts';
+import { requestMark } from './volume-growth.ts';
 import { poolsOf, withAllBrokers } from './plan/pools.ts';
 import { withPullSecrets } from './objects/pull-secrets.ts';
 import { isInUse, type RestartWish } from './plan/restart-plan.ts';
@@ -105,7 +107,7 @@ const stepsText = (steps: readonly Contestable[]): string =>
 /** Returns the delay until the next reconciliation. */
 function requeueMs(
   { conditions, wait, replicas = 0, security, console: addresses }: BrokerClusterStatus,
-  { cluster, plan, outcome, facts: { secrets, absentPods } }: SummaryInput,
+  { cluster, plan, outcome, facts: { secrets, absentPods, pools } }: SummaryInput,
 ): number {
   if (outcome.refused.length > 0 || (plan.obstacle ?? absentPods?.refusal) !== undefined) return refusedMs;
   // A watch reports changes in Kubernetes, but not changed settings of a broker.
@@ -118,6 +120,8 @@ function requeueMs(
   // Nor does it report Secrets, or what the brokers have loaded from them.
   if (secrets.obstacle !== undefined || secrets.problem !== undefined) return refusedMs;
   if (replicas > 1 || security?.replacement !== undefined) return clusterResyncMs;
+  // Nor does it report the free space of a volume.
+  if (mayGrow(cluster, pools)) return clusterResyncMs;
   // Nor does it report the state of the bucket.
   if (conditionOf(conditions, 'BucketReady') !== undefined) return clusterResyncMs;
   // Nor does it report the ACLs of groups.
@@ -412,10 +416,13 @@ export class BrokerClusterReconciler {
     { change }: Step & { do: 'change-volume' },
     found: Found,
   ): Promise<void> {
-    const { kubernetes } = this.#deps;
+    const { kubernetes, clock } = this.#deps;
     const { claim, spec, kind, what } = change;
+    const size = spec.resources?.requests?.['storage'];
+    const patch =
+      size === undefined ? { spec } : { spec, metadata: { annotations: requestMark(size, clock.wall()) } };
     try {
-      const changed = await kubernetes.patch<PersistentVolumeClaim>(volumeClaims, keyOf(claim), { spec });
+      const changed = await kubernetes.patch<PersistentVolumeClaim>(volumeClaims, keyOf(claim), patch);
       if (kind === 'Modify' && changed.spec.volumeAttributesClassName !== spec.volumeAttributesClassName) {
         found.refusedVolumeChange = { change, message: undefined };
         return;

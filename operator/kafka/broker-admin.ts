@@ -38,6 +38,7 @@ import type {
   SettingsChange,
   SettingType,
   TlsIdentity,
+  VolumeSpace,
 } from '../broker-cluster/broker-admin.ts';
 import { settingLayers } from '../broker-cluster/settings/setting-layers.ts';
 import { BrokersUnavailableError } from '../runtime/brokers.ts';
@@ -184,6 +185,14 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
     const replicas = folder.topics.flatMap(({ partitions }) => partitions);
     const storedBytes = replicas.reduce((sum, { partitionSize }) => sum + partitionSize, 0);
     return { storedBytes, keptBytes, freeBytes: folder.usableBytes };
+  }
+
+  async space(address: BrokerAddress): Promise<VolumeSpace | undefined> {
+    const { results } = await this.#connected(address, (connection) =>
+      connection.request(describeLogDirsApi, { topics: [] }),
+    );
+    const { totalBytes = -1, usableBytes = -1 } = results[0] ?? {};
+    return totalBytes <= 0 || usableBytes < 0 ? undefined : { totalBytes, freeBytes: usableBytes };
   }
 
   async bucket(address: BrokerAddress): Promise<BucketStatus> {

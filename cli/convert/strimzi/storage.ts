@@ -52,3 +52,15 @@ export function convertStorage(result: ConversionResult, storage: SourceField): 
     deleteClaims: persistent.map((volume) => volume.at('deleteClaim')),
   };
 }
+
+/** The annotation with which pvc-autoresizer expands a claim. Strimzi has no field for that. */
+const resizerLimit = 'resize.topolvm.io/storage_limit';
+
+/** Converts the labels and annotations of claims. The resizer loses its annotation, so that only one program expands a volume. */
+export function convertClaimMarks(result: ConversionResult, metadata: SourceField): Values {
+  const marks = templateMarks(metadata);
+  const { [resizerLimit]: maxSize, ...annotations } = metadata.at('annotations').textMap();
+  if ((quantityOf(maxSize) ?? 0) <= 0) return marks;
+  result.note(metadata.at('annotations', resizerLimit), 'became spec.storage.maxSize; raise it if a broker had several volumes');
+  return { ...marks, annotations, maxSize };
+}

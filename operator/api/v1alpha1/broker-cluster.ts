@@ -54,6 +54,7 @@ import { type SecuritySpec, securitySpec, type SecurityStatus, securityStatus } 
 
 export interface StorageSpec {
   readonly size: string | number;
+  readonly maxSize?: string | number;
   readonly className?: string;
   readonly volumeAttributesClassName?: string;
   readonly labels?: StringMap;
@@ -82,6 +83,7 @@ export interface BrokerClusterSpec {
   readonly allowedNamespaces?: readonly string[];
   readonly userNamespaces?: readonly UserNamespace[];
   readonly replaceLostAfterSeconds: number;
+  readonly podDisruptionBudget?: boolean;
   readonly resources?: ResourcesSpec;
   readonly config?: Settings;
   readonly listeners: readonly ListenerSpec[];
@@ -243,6 +245,12 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
           description: 'The size of each broker’s volume, such as 100Gi. It can grow.',
           default: '10Gi',
         }),
+        maxSize: optional(
+          quantity({
+            description:
+              'A volume that is more than 75 % full grows by half, up to this size. If omitted, the condition StorageHasRoom only warns.',
+          }),
+        ),
         className: optional(
           text({
             description:
@@ -261,7 +269,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         annotations: optional(stringMap({ description: 'Annotations added to the PersistentVolumeClaims.' })),
         migrate: flag({
           description:
-            'True replaces brokers whose volume has another class or is larger than size, one after the other. Each new broker first copies the data.',
+            'True replaces brokers whose volume has another class or is larger than size and maxSize, one after the other. Each new broker first copies the data.',
           default: false,
         }),
         deletionPolicy: deletionPolicy('the volumes'),
@@ -302,6 +310,12 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
       default: 1800,
       minimum: 0,
     }),
+    podDisruptionBudget: optional(
+      flag({
+        description:
+          'With false, the cluster has no PodDisruptionBudget, so node drains may stop several brokers at once. If omitted, it has one.',
+      }),
+    ),
     resources: optional(resources),
     config: optional(
       settings({

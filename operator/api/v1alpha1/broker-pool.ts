@@ -14,6 +14,7 @@ import { type Condition, conditions } from './conditions.ts';
 
 export interface PoolStorageSpec {
   readonly size?: string | number;
+  readonly maxSize?: string | number;
   readonly className?: string;
 }
 
@@ -49,6 +50,12 @@ export const brokerPoolSpec: Field<BrokerPoolSpec> = fields<BrokerPoolSpec>(
           size: optional(
             quantity({
               description: 'The size of each broker’s volume. If omitted, that of the BrokerCluster.',
+            }),
+          ),
+          maxSize: optional(
+            quantity({
+              description:
+                'The size up to which a nearly full volume grows. If omitted, that of the BrokerCluster.',
             }),
           ),
           className: optional(

@@ -45,7 +45,12 @@ export const resources: Field<ResourcesSpec> = fields<ResourcesSpec>(
           'Guaranteed resources of a broker, such as {cpu: 500m, memory: 2Gi}. Without a request or limit: 100m CPU and 512Mi memory.',
       }),
     ),
-    limits: optional(quantities({ description: 'The most that a broker may use, such as {memory: 2Gi}.' })),
+    limits: optional(
+      quantities({
+        description:
+          'The most that a broker may use, such as {memory: 2Gi}. In a new cluster, a memory request of 512Mi or more is also the default limit.',
+      }),
+    ),
   },
   {
     description:

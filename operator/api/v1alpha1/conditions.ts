@@ -10,9 +10,9 @@ import { type Field, fields, int64, keyedList, list, optional, text, time, word 
  * - `Reconciling`: work is in progress.
  * - `Stalled`: somebody must act, or a wait has passed its deadline.
  *
- * Types of some kinds: `Paused`; `StorageMatches`, `WellSpread`, `BucketReady`, `BucketShared`, `ConsoleReady` and `GroupAccessReady`
- * (BrokerCluster); `Lagging`, `LosingRecords` and `ScaleActive` (ConsumerGroup); `CaughtUp` and `Promoted` (Mirror);
- * `WithinLimits` (Topic and ConsumerGroup).
+ * Types of some kinds: `Paused`; `StorageMatches`, `StorageHasRoom`, `WellSpread`, `BucketReady`,
+ * `BucketShared`, `ConsoleReady` and `GroupAccessReady` (BrokerCluster); `Lagging`, `LosingRecords` and
+ * `ScaleActive` (ConsumerGroup); `CaughtUp` and `Promoted` (Mirror); `WithinLimits` (Topic and ConsumerGroup).
  */
 export type ConditionType =
   | 'Ready'
@@ -20,6 +20,7 @@ export type ConditionType =
   | 'Stalled'
   | 'Paused'
   | 'StorageMatches'
+  | 'StorageHasRoom'
   | 'WellSpread'
   | 'BucketReady'
   | 'BucketShared'

@@ -53,7 +53,9 @@ export interface ClusterDefaults extends Pick<TemplateOptions, 'defaultImage' | 
   readonly adminClients?: AdminClients | undefined;
 }
 
-export interface DesiredOptions extends ClusterDefaults, Pick<TemplateOptions, 'advertisedOf' | 'clusterId'> {
+export interface DesiredOptions
+  extends ClusterDefaults,
+    Pick<TemplateOptions, 'advertisedOf' | 'clusterId' | 'hasDefaultLimit'> {
   readonly members: readonly Member[];
   /** The annotations of a pod with the old settings, if these stay in use instead of those of the spec. */
   readonly keepSettings?: StringMap | undefined;
@@ -96,7 +98,9 @@ export function desiredFor(
     { type: services, object: headlessService(cluster) },
     { type: services, object: bootstrapService(cluster) },
     ...listenerServices(cluster, members).map((object) => ({ type: services, object })),
-    { type: disruptionBudgets, object: disruptionBudget(cluster, brokerCount, evictionHold) },
+    ...(cluster.spec.podDisruptionBudget === false
+      ? []
+      : [{ type: disruptionBudgets, object: disruptionBudget(cluster, brokerCount, evictionHold) }]),
     ...(adminClients === undefined
       ? []
       : [{ type: networkPolicies, object: networkPolicy(cluster, adminClients, nodeTls !== undefined) }]),

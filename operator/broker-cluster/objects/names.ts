@@ -108,6 +108,10 @@ export const restartedAnnotation = 'kubectl.kubernetes.io/restartedAt';
  * this.
  */
 export const storageClassAnnotation = 'caudal.dev/storage-class';
+/** On a claim: the size that the operator has last requested, and the time of that request. */
+export const sizeRequestAnnotation = 'caudal.dev/size-request';
+/** On the claims of a cluster whose brokers have a memory limit by default (default-limit.ts). */
+export const defaultLimitAnnotation = 'caudal.dev/default-memory-limit';
 /** Annotation of all applied objects: fingerprint of the wanted object. */
 export const appliedAnnotation = 'caudal.dev/applied';
 

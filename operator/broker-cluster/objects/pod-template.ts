@@ -11,6 +11,7 @@ import { restartAnnotation } from '../../api/v1alpha1/group.ts';
 import { keyOf } from '../../runtime/kubernetes.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
 import { mirrorSourcesKey } from '../../runtime/secrets.ts';
+import { withDefaultLimit } from './default-limit.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import { mergeOver } from './merge.ts';
 import type { Member } from '../facts.ts';
@@ -34,6 +35,8 @@ export interface TemplateOptions {
   readonly defaultImage: string;
   /** False if the platform assigns the user and the groups of pods, as OpenShift does. */
   readonly hasFixedUser?: boolean | undefined;
+  /** True if the memory request is also the default limit. */
+  readonly hasDefaultLimit?: boolean;
   /** Fingerprint of the settings, which is part of the name of their ConfigMap. */
   readonly settings: string;
   /** Returns `advertised.listeners` of a broker, with references to POD_NAME and HOST_IP. */
@@ -130,15 +133,26 @@ const fromAnnotation = (name: string, annotation: string): JsonObject => ({
 });
 
 /** Pods may be deleted without the operator, as with their namespace. So the broker itself writes a last restore point, in half of its grace period.
- * Each point names this resource as its writer. Only a new resource restores a BrokerBackup, so its UID shows that restore. */
+ * Each point names this resource as its writer. */
 const pointVariables = ({ metadata, spec }: BrokerCluster, { isForFingerprint }: PodOptions): JsonObject[] =>
   spec.bucket === undefined || isForFingerprint
     ? []
     : [
         { name: names.stopWaitVariable, value: String((spec.terminationGracePeriodSeconds * 1000) / 2) },
         { name: names.ownerNameVariable, value: `${metadata.namespace}/${metadata.name}` },
-        { name: names.volumesIdVariable, value: metadata.uid ?? '' },
       ];
+
+/**
+ * Only a new resource restores a BrokerBackup, so its UID shows that restore. Without a bucket, each new value makes the schema registry
+ * skip ids, also the first one. So only a restored cluster gets it then.
+ */
+const volumesVariables = (
+  { metadata, spec }: BrokerCluster,
+  { isForFingerprint }: PodOptions,
+): JsonObject[] =>
+  (spec.bucket ?? spec.restoreFrom) === undefined || isForFingerprint
+    ? []
+    : [{ name: names.volumesIdVariable, value: metadata.uid ?? '' }];
 
 const laterVariables = ({ isForFingerprint }: PodOptions): JsonObject[] =>
   isForFingerprint
@@ -167,6 +181,7 @@ function brokerContainer(cluster: BrokerCluster, member: Member, options: PodOpt
       fromAnnotation(names.clusterIdVariable, names.clusterIdAnnotation),
       { name: names.tokensVariable, value: `${names.tokensFolder}/${names.tokensFile}` },
       ...pointVariables(cluster, options),
+      ...volumesVariables(cluster, options),
       ...laterVariables(options),
     ],
     ports: [
@@ -256,8 +271,11 @@ export function podTemplate(cluster: BrokerCluster, member: Member, options: Tem
   const { metadata, spec } = cluster;
   const { labels = {}, annotations = {} } = spec.template?.metadata ?? {};
   const restart = metadata.annotations?.[restartAnnotation];
-  const mergedWith = (variant: PodOptions): JsonObject =>
-    mergeOver(podSpec(cluster, member, variant), spec.template?.spec);
+  const mergedWith = (variant: PodOptions): JsonObject => {
+    const merged = mergeOver(podSpec(cluster, member, variant), spec.template?.spec);
+    const pod = withRequests(withZones(merged, cluster, member), names.brokerContainer, defaultRequests);
+    return options.hasDefaultLimit === true ? withDefaultLimit(pod) : pod;
+  };
   const templateWith = (variant: PodOptions): PodTemplate => ({
     metadata: {
       labels: {
@@ -274,10 +292,7 @@ export function podTemplate(cluster: BrokerCluster, member: Member, options: Tem
         [names.settingsAnnotation]: variant.settings,
       },
     },
-    spec: withNodeAddressWait(
-      cluster,
-      withRequests(withZones(mergedWith(variant), cluster, member), names.brokerContainer, defaultRequests),
-    ),
+    spec: withNodeAddressWait(cluster, mergedWith(variant)),
   });
   const template = templateWith({ ...options, isForFingerprint: false });
   // The settings have their own fingerprint, since most of them change without a restart.

@@ -13,6 +13,7 @@ import { podTemplate, type TemplateOptions } from './pod-template.ts';
 export function claimTemplate(
   { metadata, spec }: BrokerCluster,
   pool: string | undefined,
+  hasDefaultLimit = false,
 ): PersistentVolumeClaim {
   const { size, className, volumeAttributesClassName, labels, annotations } = spec.storage;
   return {
@@ -23,6 +24,7 @@ export function claimTemplate(
       labels: { ...labels, ...names.labelsOf(metadata.name), ...names.poolLabels(pool) },
       annotations: {
         ...annotations,
+        ...(hasDefaultLimit ? { [names.defaultLimitAnnotation]: 'true' } : {}),
         ...(className === undefined ? {} : { [names.storageClassAnnotation]: className }),
       },
     },
@@ -57,7 +59,7 @@ export function statefulSet(cluster: BrokerCluster, member: Member, options: Tem
         matchLabels: { ...names.selectorLabels(metadata.name), ...(isFromFirstRelease ? {} : ofBroker) },
       },
       template: podTemplate(cluster, member, options),
-      volumeClaimTemplates: [claimTemplate(cluster, member.pool?.metadata.name)],
+      volumeClaimTemplates: [claimTemplate(cluster, member.pool?.metadata.name, options.hasDefaultLimit)],
     },
   };
 }

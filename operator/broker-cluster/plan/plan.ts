@@ -15,6 +15,7 @@ import type { KubeObject, ResourceType } from '../../runtime/kubernetes.ts';
 import {
   type BrokerCluster,
   configMaps,
+  disruptionBudgets,
   networkPolicies,
   pods,
   services,
@@ -26,6 +27,7 @@ import { absenceSteps, emptyVolumeSteps } from './absences.ts';
 import { advertisedListeners, hasPorts } from '../objects/addresses.ts';
 import { brokerSteps, featureSteps, identitySteps, settingsOfBroker } from '../broker-steps.ts';
 import { claimIdSteps } from './cluster-identity.ts';
+import { hasDefaultLimit } from '../objects/default-limit.ts';
 import { type Desired, desiredFor, type ClusterDefaults } from '../objects/desired.ts';
 import { brokerCount } from '../objects/disruption-budget.ts';
 import { differs } from './drift.ts';
@@ -156,6 +158,7 @@ function leftovers(cluster: BrokerCluster, desired: Desired, facts: ClusterFacts
   return [
     ...deletionsOf(services, facts.services),
     ...deletionsOf(networkPolicies, facts.networkPolicies),
+    ...deletionsOf(disruptionBudgets, facts.disruptionBudget === undefined ? [] : [facts.disruptionBudget]),
     ...deletionsOf(
       configMaps,
       facts.configMaps.filter(({ metadata }) => !mounted.has(metadata.name)),
@@ -292,6 +295,7 @@ export function desiredObjects(
   return desiredFor(withRestoreSource(cluster, facts), {
     defaultImage,
     hasFixedUser,
+    hasDefaultLimit: hasDefaultLimit(cluster, facts),
     adminClients,
     members: facts.members,
     brokerCount: brokerCount(facts),

@@ -1,6 +1,7 @@
 /** Compares the volume claims of each pool with its storage (storage-plan.ts), and combines the results. */
 import type { NewCondition } from '../../api/v1alpha1/conditions.ts';
-import type { BrokerCluster } from '../../runtime/resources.ts';
+import type { BrokerCluster, BrokerPool } from '../../runtime/resources.ts';
+import type { VolumeSpace } from '../broker-admin.ts';
 import type { ClusterFacts } from '../facts.ts';
 import type { PersistentVolumeClaim } from '../objects/objects.ts';
 import { clusterFor } from './pools.ts';
@@ -13,7 +14,7 @@ import {
   volumeChanges,
 } from './storage-plan.ts';
 
-interface ClaimGroup {
+export interface ClaimGroup {
   /** The start of messages; empty for brokers outside of pools. */
   readonly prefix: string;
   /** The cluster with the spec of the pool. */
@@ -22,7 +23,7 @@ interface ClaimGroup {
 }
 
 /** The volumes of a deleted pool are left out: they stay as they are until its brokers have left. */
-function claimGroups(
+export function claimGroups(
   cluster: BrokerCluster,
   { members, claims, pools }: Pick<ClusterFacts, 'members' | 'claims' | 'pools'>,
 ): readonly ClaimGroup[] {
@@ -37,8 +38,22 @@ function claimGroups(
   return used.length === 0 ? groups.slice(0, 1) : used;
 }
 
+export const mayGrow = (cluster: BrokerCluster, pools: readonly BrokerPool[]): boolean =>
+  [cluster, ...pools].some(({ spec }) => spec.storage?.maxSize !== undefined);
+
+export function spacesOf({ brokers, claims }: ClusterFacts): ReadonlyMap<PersistentVolumeClaim, VolumeSpace> {
+  const spaces = new Map<PersistentVolumeClaim, VolumeSpace>();
+  for (const { id, space } of brokers) {
+    const claim = claims.get(id);
+    if (claim !== undefined && space !== undefined) spaces.set(claim, space);
+  }
+  return spaces;
+}
+
 export const allVolumeChanges = (cluster: BrokerCluster, facts: ClusterFacts): readonly VolumeChange[] =>
-  claimGroups(cluster, facts).flatMap((group) => volumeChanges(group.cluster.spec.storage, group.claims));
+  claimGroups(cluster, facts).flatMap((group) =>
+    volumeChanges(group.cluster.spec.storage, group.claims, spacesOf(facts)),
+  );
 
 export const allMistakenClaims = (
   cluster: BrokerCluster,

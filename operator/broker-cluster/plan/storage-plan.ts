@@ -1,7 +1,7 @@
 /**
  * Compares the volume claims with `spec.storage`. The claims themselves count, not the template in the StatefulSet.
  *
- * - Claims that are too small are expanded. Those with another VolumeAttributesClass are changed.
+ * - Claims that are too small or nearly full are expanded (volume-growth.ts). Those with another VolumeAttributesClass are changed.
  * - The class of a volume cannot change, and a volume cannot shrink. With `migrate`, its broker is replaced (members.ts). Otherwise the
  *   difference is only reported, and does not block other work.
  * - A claim without a volume has no data to lose, so it is recreated if it differs.
@@ -15,7 +15,17 @@ import * as names from '../objects/names.ts';
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../objects/objects.ts';
 import { hasLabels } from '../ownership.ts';
 import { withoutFinalPeriod } from '../../runtime/words.ts';
-import { quantityOf } from '../quantity.ts';
+import type { VolumeSpace } from '../broker-admin.ts';
+import {
+  capacityOf,
+  grownSize,
+  isGrowing,
+  largestSize,
+  loweredSize,
+  requestOf,
+  sizeBytes,
+  type VolumeSize,
+} from '../volume-growth.ts';
 
 /** A change of a claim. Kubernetes changes its volume while the broker runs. */
 export interface VolumeChange {
@@ -33,15 +43,8 @@ export interface RefusedVolumeChange {
   readonly message: string | undefined;
 }
 
-const requestOf = ({ spec }: PersistentVolumeClaim): string | number =>
-  spec.resources?.requests?.['storage'] ?? 0;
-const capacityOf = ({ status }: PersistentVolumeClaim): string | number | undefined =>
-  status?.capacity?.['storage'];
-
 /** Returns the size of a volume, or the requested size if there is no volume yet. */
 export const sizeOf = (claim: PersistentVolumeClaim): string => String(capacityOf(claim) ?? requestOf(claim));
-
-const bytes = (quantity: string | number | undefined): number => quantityOf(quantity) ?? 0;
 
 const isTerminating = ({ metadata }: PersistentVolumeClaim): boolean =>
   metadata.deletionTimestamp !== undefined;
@@ -67,7 +70,7 @@ export function mistakenClaims(
   return claims
     .filter((claim) => isUnbound(claim) && !isTerminating(claim) && hasLabels(claim, cluster))
     .filter(({ spec }) => spec.dataSource === undefined && spec.dataSourceRef === undefined)
-    .filter((claim) => isOtherClass(claim, className) || bytes(requestOf(claim)) !== bytes(size));
+    .filter((claim) => isOtherClass(claim, className) || sizeBytes(requestOf(claim)) !== sizeBytes(size));
 }
 
 /** Labels and annotations that a claim lacks. */
@@ -103,8 +106,8 @@ export function claimMarks(cluster: BrokerCluster, claims: readonly PersistentVo
 const hasOtherClass = ({ spec }: PersistentVolumeClaim, { className }: StorageSpec): boolean =>
   className !== undefined && (spec.storageClassName ?? '') !== className;
 
-const isLarger = (claim: PersistentVolumeClaim, { size }: StorageSpec): boolean =>
-  bytes(requestOf(claim)) > bytes(size);
+const isLarger = (claim: PersistentVolumeClaim, storage: StorageSpec): boolean =>
+  sizeBytes(requestOf(claim)) > sizeBytes(largestSize(storage)) && loweredSize(storage, claim) === undefined;
 
 /**
  * Returns true if a new broker should not get this volume. A larger volume is only a mistake if the user says so with `migrate`: another
@@ -117,9 +120,19 @@ export const isUnwanted = (claim: PersistentVolumeClaim, storage: StorageSpec): 
 export const mustMigrate = (claim: PersistentVolumeClaim, storage: StorageSpec): boolean =>
   storage.migrate && isUnwanted(claim, storage);
 
-function growthOf({ size }: StorageSpec, claim: PersistentVolumeClaim): VolumeChange[] {
-  if (bytes(requestOf(claim)) >= bytes(size) || bytes(capacityOf(claim)) >= bytes(size)) return [];
-  const what = `expand volume ${claim.metadata.name} from ${requestOf(claim)} to ${size}`;
+/** `grown`: the next size, if the volume is nearly full. */
+function growthOf(
+  storage: StorageSpec,
+  claim: PersistentVolumeClaim,
+  grown: VolumeSize | undefined,
+): VolumeChange[] {
+  const isTooSmall =
+    Math.max(sizeBytes(requestOf(claim)), sizeBytes(capacityOf(claim))) < sizeBytes(storage.size);
+  const lowered = loweredSize(storage, claim);
+  const size = isTooSmall ? storage.size : (lowered ?? grown);
+  if (size === undefined) return [];
+  const verb = lowered === undefined ? 'expand' : 'lower the request of';
+  const what = `${verb} volume ${claim.metadata.name} from ${requestOf(claim)} to ${size}`;
   return [{ claim, spec: { resources: { requests: { storage: size } } }, kind: 'Grow', what }];
 }
 
@@ -139,10 +152,14 @@ function modificationOf(storage: StorageSpec, claim: PersistentVolumeClaim): Vol
 export const volumeChanges = (
   storage: StorageSpec,
   claims: readonly PersistentVolumeClaim[],
+  spaces?: ReadonlyMap<PersistentVolumeClaim, VolumeSpace>,
 ): VolumeChange[] =>
   claims
     .filter((claim) => !isTerminating(claim) && !isUnbound(claim) && !mustMigrate(claim, storage))
-    .flatMap((claim) => [...growthOf(storage, claim), ...modificationOf(storage, claim)]);
+    .flatMap((claim) => [
+      ...growthOf(storage, claim, grownSize(storage, claim, spaces?.get(claim), claims)),
+      ...modificationOf(storage, claim),
+    ]);
 
 export const classWords = ({ spec: { storageClassName = '' } }: PersistentVolumeClaim): string =>
   storageClassName === '' ? '' : ` of storage class ${storageClassName}`;
@@ -151,7 +168,7 @@ const listed = (claims: readonly PersistentVolumeClaim[]): string =>
   claims.map((claim) => `${claim.metadata.name} (${sizeOf(claim)})`).join(', ');
 
 /** Returns the progress of a change from the conditions of the claim. `types` selects them. */
-function progressWords({ status }: PersistentVolumeClaim, types: RegExp): string {
+export function progressWords({ status }: PersistentVolumeClaim, types: RegExp): string {
   const found = status?.conditions?.find(({ type, status: value }) => value === 'True' && types.test(type));
   return found === undefined ? '' : `: ${found.message ?? found.type}`;
 }
@@ -168,6 +185,24 @@ export function migrationWords(storage: StorageSpec, claims: readonly Persistent
 export const deletedClaimWords = ({ metadata: { name } }: PersistentVolumeClaim): string =>
   `Claim ${name} is being deleted, which Kubernetes completes when no pod uses it. Its broker then gets an empty volume. To keep the data, set the reclaim policy of the volume to Retain before that.`;
 
+function refusalWords(storage: StorageSpec, { change, message }: RefusedVolumeChange): string {
+  const { claim, kind, what } = change;
+  if (message === undefined)
+    return `Kubernetes does not ${what}: the API server drops this field. Before Kubernetes 1.34, turn on the feature gate VolumeAttributesClass, or reset spec.storage.volumeAttributesClassName.`;
+  const refusal = `Kubernetes does not ${what}: ${withoutFinalPeriod(message)}.`;
+  if (kind === 'Grow' && loweredSize(storage, claim) !== undefined)
+    return `${refusal} Before Kubernetes 1.32, turn on the feature gate RecoverVolumeExpansionFailure.`;
+  const sizeField = sizeBytes(sizeOf(claim)) < sizeBytes(storage.size) ? 'size' : 'maxSize';
+  return `${refusal} Use a storage class that supports this, or reset spec.storage.${kind === 'Grow' ? sizeField : 'volumeAttributesClassName'}.`;
+}
+
+function largerWords(storage: StorageSpec, larger: readonly PersistentVolumeClaim[]): string {
+  const pending = larger.find(isGrowing);
+  return pending === undefined
+    ? `Volumes larger than ${largestSize(storage)}: ${listed(larger)}. Volumes cannot shrink. Set spec.storage.${storage.maxSize === undefined ? 'size' : 'maxSize'} to their size, or set spec.storage.migrate to replace the brokers.`
+    : `${listed([pending])} still requests ${requestOf(pending)}. Kubernetes lowers a request only to more than the volume has. Set spec.storage.size above ${sizeOf(pending)}.`;
+}
+
 /** Returns the condition StorageMatches. `refused` is the change that was rejected in this reconciliation. */
 export function storageCondition(
   storage: StorageSpec,
@@ -180,23 +215,16 @@ export function storageCondition(
     reason,
     message,
   });
-  const { size, className, volumeAttributesClassName } = storage;
-  const wantedBytes = bytes(size);
+  const { size, maxSize = size, className, volumeAttributesClassName } = storage;
+  const wantedBytes = sizeBytes(size);
   if (claims.length === 0) return judge('Unknown', 'NoVolumes', 'There are no volumes yet.');
   const deleted = claims.find((claim) => isTerminating(claim) && !isUnbound(claim));
   if (deleted !== undefined) return judge('False', 'ClaimTerminating', deletedClaimWords(deleted));
-  if (refused !== undefined) {
-    const { kind, what } = refused.change;
-    const field = kind === 'Grow' ? 'size' : 'volumeAttributesClassName';
-    const why =
-      refused.message === undefined
-        ? 'the API server drops this field. Before Kubernetes 1.34, turn on the feature gate VolumeAttributesClass'
-        : `${withoutFinalPeriod(refused.message)}. Use a storage class that supports this`;
-    return judge(
-      'False',
-      `Cannot${kind}`,
-      `Kubernetes does not ${what}: ${why}, or reset spec.storage.${field}.`,
-    );
+  if (refused !== undefined)
+    return judge('False', `Cannot${refused.change.kind}`, refusalWords(storage, refused));
+  if (sizeBytes(maxSize) < wantedBytes) {
+    const message = `spec.storage.maxSize is ${maxSize}, which is below the size of ${size}, so it has no effect. Raise it, or remove it.`;
+    return judge('False', 'MaxSizeTooSmall', message);
   }
   const migration = migrationWords(storage, claims);
   if (migration !== '') return judge('False', 'Migrating', migration);
@@ -212,16 +240,14 @@ export function storageCondition(
     return judge('False', 'ClassDiffers', message);
   }
   const larger = claims.filter((claim) => isLarger(claim, storage));
-  if (larger.length > 0) {
-    const message = `Volumes larger than ${size}: ${listed(larger)}. Volumes cannot shrink. Set spec.storage.size to their size, or set spec.storage.migrate to replace the brokers.`;
-    return judge('False', 'LargerThanAsked', message);
-  }
-  const growing = claims.find((claim) => bytes(capacityOf(claim) ?? requestOf(claim)) < wantedBytes);
+  if (larger.length > 0) return judge('False', 'LargerThanAsked', largerWords(storage, larger));
+  const growing = claims.find((claim) => isGrowing(claim) || sizeBytes(sizeOf(claim)) < wantedBytes);
   if (growing !== undefined) {
+    const target = sizeBytes(sizeOf(growing)) < wantedBytes ? size : requestOf(growing);
     return judge(
       'False',
       'Growing',
-      `${listed([growing])} is growing to ${size}${progressWords(growing, /Resiz/)}`,
+      `${listed([growing])} is growing to ${target}${progressWords(growing, /Resiz/)}`,
     );
   }
   const modified = claims.find(

@@ -28,6 +28,7 @@ import type { ClusterPlan } from '../plan/plan.ts';
 import { allMigrationWords } from '../plan/pool-volumes.ts';
 import { classWords, deletedClaimWords, isUnbound, type RefusedVolumeChange } from '../plan/storage-plan.ts';
 import { lossSummary, restoreSummary } from './recovery-summary.ts';
+import { growthSummary } from './volume-status.ts';
 import { wrongRackWords, zoneSummary } from './zone-summary.ts';
 import { refusesWrites } from '../../../common/admin-api/broker-problem.ts';
 
@@ -388,7 +389,8 @@ function foundSummary(input: SummaryInput): Summary | undefined {
     securitySummary(input) ??
     facts.secrets.problem ??
     healthSummary(input) ??
-    replicationSummary(input)
+    replicationSummary(input) ??
+    growthSummary(facts)
   );
 }
 

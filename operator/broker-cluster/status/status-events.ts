@@ -42,6 +42,7 @@ export function recordStatusEvents(
   }
   for (const [type, harmless] of [
     ['StorageMatches', ['Growing', 'Migrating', 'Modifying']],
+    ['StorageHasRoom', ['Growing']],
     ['BucketReady', []],
     ['ConsoleReady', ['Starting', 'Stopped']],
     ['GroupAccessReady', ['ClusterNotReady']],

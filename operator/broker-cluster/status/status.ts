@@ -5,7 +5,8 @@
  * - `Ready`: all brokers are ready and match the spec, or `spec.replicas` is 0.
  * - `Reconciling`: the operator is working, or waits for something that will happen.
  * - `Stalled`: the user must act.
- * - `Paused`, `StorageMatches`, `WellSpread`, `BucketReady`, `BucketShared`, `ConsoleReady` and `GroupAccessReady` do not affect the
+ * - `Paused`, `StorageMatches`, `StorageHasRoom`,
+ *   `WellSpread`, `BucketReady`, `BucketShared`, `ConsoleReady` and `GroupAccessReady` do not affect the
  *   others. The last five only exist with several brokers, a bucket, a console or groups.
  */
 import type { BrokerClusterStatus, BrokerState, BrokerStatus } from '../../api/v1alpha1/broker-cluster.ts';
@@ -26,6 +27,7 @@ import { type StepProblems, summaryOf } from './cluster-summary.ts';
 import { commonStorageCondition } from '../plan/pool-volumes.ts';
 import { sizeOf } from '../plan/storage-plan.ts';
 import { spreadCondition } from './spread-status.ts';
+import { roomCondition } from './volume-status.ts';
 import { workOf } from './work-status.ts';
 import { zoneOfNode } from '../plan/zones.ts';
 import { timedConditions } from '../../runtime/waits/deadline.ts';
@@ -112,6 +114,7 @@ function conditionsOf({
         })
       : judge('Paused', 'False', { reason: 'NotAsked', message: 'The operator applies the spec.' }),
     commonStorageCondition(cluster, facts, outcome.refusedVolumeChange),
+    roomCondition(cluster, facts, outcome.refusedVolumeChange),
     ...[
       spreadCondition(cluster, facts, summary),
       bucketCondition(cluster, facts.brokers),

@@ -175,15 +175,15 @@ describe('quotas and LimitRanges', { skip, concurrency: true }, () => {
   test('a default limit below the request is reported for a new cluster, and a smaller request is enough', async () => {
     const cluster = await newCluster('default-new');
     await limitContainers(cluster, { default: { memory: '256Mi' } });
-    await cluster.create({});
+    await cluster.create(memory('384Mi'));
     await cluster.becomes('True ObjectRefused', 'Stalled');
-    assert.match(await messageOf(cluster), /512Mi.*limit of 256Mi.*LimitRange/);
+    assert.match(await messageOf(cluster), /384Mi.*limit of 256Mi.*LimitRange/);
     await cluster.edit(memory('256Mi'));
     await cluster.becomes('True Serving');
   });
 
   for (const [name, limits, change, words] of [
-    ['low', { default: { memory: '256Mi' } }, { image: 'caudal:2' }, /512Mi.*limit of 256Mi/],
+    ['low', { default: { memory: '256Mi' } }, { image: 'caudal:2' }, /384Mi.*limit of 256Mi/],
     [
       'max',
       { max: { memory: '1Gi' } },
@@ -193,7 +193,10 @@ describe('quotas and LimitRanges', { skip, concurrency: true }, () => {
     ['tiny', { default: { memory: '48Mi' } }, memory('32Mi'), /memory limit of 48Mi/],
   ] as const)
     test(`no broker is stopped for a pod that cannot run with the LimitRange ${JSON.stringify(limits)}`, async () => {
-      const cluster = await serving(name, name === 'max' ? { resources: { limits: { memory: '1Gi' } } } : {});
+      const cluster = await serving(
+        name,
+        name === 'max' ? { resources: { limits: { memory: '1Gi' } } } : memory('384Mi'),
+      );
       const { uid } = (await cluster.pod()).metadata;
       const set = await cluster.statefulSet();
       await limitContainers(cluster, limits);
@@ -202,6 +205,17 @@ describe('quotas and LimitRanges', { skip, concurrency: true }, () => {
       assert.equal((await cluster.pod()).metadata.uid, uid);
       assert.deepEqual((await cluster.statefulSet())?.spec.template, set?.spec.template);
     });
+
+  test('a cluster without a disruption budget serves under a quota that forbids budgets', async () => {
+    const cluster = await serving('no-budget');
+    await createPolicy(quotas, cluster, { hard: { 'count/poddisruptionbudgets.policy': 0 } });
+    await cluster.edit({ podDisruptionBudget: false });
+    await until(
+      'the budget is gone',
+      async () => (await administrator.find(disruptionBudgets, cluster.key)) === undefined,
+    );
+    await cluster.becomes('True Serving');
+  });
 
   test('a misspelled field of the template is reported, and stops no broker', async () => {
     const cluster = await serving('misspelled');

@@ -4,6 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 
+import type { PersistentVolumeClaim } from '../../../operator/broker-cluster/objects/objects.ts';
 import type { KubeObject } from '../../../operator/runtime/kubernetes.ts';
 
 /** The mutable fields of each kind's spec. In kinds that are not listed, all fields are mutable. */
@@ -58,7 +59,9 @@ export function changeProblem(before: KubeObject, after: KubeObject): string | u
   if (fixed.length > 0) {
     return `${before.kind} "${before.metadata.name}" is invalid: spec: Forbidden: updates to ${fixed.join(', ')} are forbidden`;
   }
-  if (before.kind === 'PersistentVolumeClaim' && requestOf(wanted) < requestOf(old)) {
+  if (before.kind !== 'PersistentVolumeClaim' || requestOf(wanted) >= requestOf(old)) return undefined;
+  const capacity = (before as PersistentVolumeClaim).status?.capacity?.['storage'];
+  if (capacity === undefined || requestOf(wanted) <= bytesOf(capacity)) {
     return `PersistentVolumeClaim "${before.metadata.name}" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`;
   }
   return undefined;

@@ -46,7 +46,10 @@ export class ClusterFixture {
   readonly events: MemoryEvents = new MemoryEvents();
   readonly driver: ControllerDriver;
 
-  constructor(prng?: Prng) {
+  constructor(
+    prng?: Prng,
+    createController: typeof createBrokerClusterController = createBrokerClusterController,
+  ) {
     this.workloads = new MemoryWorkloads(this.kubernetes, this.brokers);
     this.driver = new ControllerDriver({
       kubernetes: this.kubernetes,
@@ -54,7 +57,7 @@ export class ClusterFixture {
     });
     const { kubernetes, brokers, events, driver } = this;
     driver.add(
-      createBrokerClusterController({
+      createController({
         stores: kubernetes,
         events,
         admin: brokers,

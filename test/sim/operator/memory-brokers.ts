@@ -24,6 +24,7 @@ import type {
   Setting,
   SettingsChange,
   TlsIdentity,
+  VolumeSpace,
 } from '../../../operator/broker-cluster/broker-admin.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../../../operator/runtime/brokers.ts';
 import type { BrokerModel, StartedPod } from './memory-workloads.ts';
@@ -87,6 +88,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   movesReplicas = true;
   /** Free space of each broker. A replica has 1 GB. */
   freeBytes = 1e12;
+  /** The file system of the broker with this id. */
+  spaceOf: (id: number) => VolumeSpace = () => ({ totalBytes: 1e10, freeBytes: 9e9 });
   /** The highest number of replicas of a topic. */
   replicationFactorMax = 1;
   unreplicatedTopics: readonly string[] = [];
@@ -212,6 +215,10 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   async disk({ host }: BrokerAddress): Promise<BrokerDisk> {
     const { replicas = 0, keptBytes = 0 } = this.#volumeOf(this.#at(host).id) ?? {};
     return { storedBytes: replicas * 1e9, keptBytes, freeBytes: this.freeBytes };
+  }
+
+  async space({ host }: BrokerAddress): Promise<VolumeSpace> {
+    return this.spaceOf(this.#at(host).id);
   }
 
   async bucket({ host }: BrokerAddress): Promise<BucketStatus> {

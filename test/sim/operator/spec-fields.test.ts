@@ -57,6 +57,7 @@ const full: BrokerClusterSpec = {
   imagePullPolicy: 'Always',
   storage: {
     size: '20Gi',
+    maxSize: '40Gi',
     className: 'fast',
     volumeAttributesClassName: 'gold',
     labels: { team: 'x' },
@@ -74,6 +75,7 @@ const full: BrokerClusterSpec = {
   zones: ['zone-0', 'zone-1'],
   clusterDomain: 'cluster.local',
   replaceLostAfterSeconds: 60,
+  podDisruptionBudget: true,
   resources: { requests: { cpu: '500m' }, limits: { memory: '1Gi' } },
   config: { 'num.partitions': 2 },
   listeners: [
@@ -226,7 +228,7 @@ test(titleOf(brokerPoolKind), async () => {
   const spec: BrokerPool['spec'] = {
     clusterRef: { name: key.name },
     replicas: 2,
-    storage: { size: '20Gi', className: 'fast' },
+    storage: { size: '20Gi', maxSize: '40Gi', className: 'fast' },
     zones: ['zone-0', 'zone-1'],
     resources: { requests: { cpu: '500m' }, limits: { memory: '1Gi' } },
     template: { metadata: { labels: { a: 'b' }, annotations: { c: 'd' } }, spec: { hostNetwork: false } },

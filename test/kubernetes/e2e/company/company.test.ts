@@ -4,6 +4,7 @@ import { skipOnOtherClusters } from '../platform.ts';
 import { operatorNamespace, StoryPlatform } from '../story-platform.ts';
 import { describeBundle } from './bundle.ts';
 import { describeTeams } from './teams.ts';
+import { describeVolumes } from './volumes.ts';
 
 describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, () => {
   const shared = new StoryPlatform();
@@ -14,4 +15,5 @@ describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, 
   after(() => shared.stop());
   describeBundle(shared);
   describeTeams(shared);
+  describeVolumes(shared);
 });
