@@ -128,6 +128,16 @@ spec:
                         - rule: type(self) == int ||
                             self.matches(r'^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
                           message: must be a size above 0, such as 20Gi or 20G; write Gi or G, not GB
+                    maxSize:
+                      x-kubernetes-int-or-string: true
+                      maxLength: 32
+                      minimum: 1
+                      description: A volume that is more than 75 % full grows by half, up to this size. If omitted, the condition
+                        StorageHasRoom only warns.
+                      x-kubernetes-validations:
+                        - rule: type(self) == int ||
+                            self.matches(r'^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
+                          message: must be a size above 0, such as 20Gi or 20G; write Gi or G, not GB
                     className:
                       type: string
                       maxLength: 253
@@ -155,8 +165,8 @@ spec:
                       description: Annotations added to the PersistentVolumeClaims.
                     migrate:
                       type: boolean
-                      description: "True replaces brokers whose volume has another class or is larger than size, one after the other. Each new
-                        broker first copies the data. Default: false."
+                      description: "True replaces brokers whose volume has another class or is larger than size and maxSize, one after the
+                        other. Each new broker first copies the data. Default: false."
                       default: false
                     deletionPolicy:
                       type: string
@@ -367,6 +377,10 @@ spec:
                     copies its data from the other brokers. Default: 1800."
                   default: 1800
                   minimum: 0
+                podDisruptionBudget:
+                  type: boolean
+                  description: With false, the cluster has no PodDisruptionBudget, so node drains may stop several brokers at once. If
+                    omitted, it has one.
                 resources:
                   type: object
                   properties:
@@ -392,7 +406,8 @@ spec:
                           - rule: type(self) == int || self.matches(r'^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
                             message: must be a number with an optional unit, such as 500m for CPU or 2Gi for memory; write Gi or G, not GB
                       maxProperties: 16
-                      description: "The most that a broker may use, such as {memory: 2Gi}."
+                      description: "The most that a broker may use, such as {memory: 2Gi}. In a new cluster, a memory request of 512Mi or more
+                        is also the default limit."
                   description: CPU and memory of a broker. A broker is one event loop and cannot use more than about 1.5 CPUs.
                 config:
                   type: object

@@ -14,12 +14,11 @@ import {
   isPaused,
   labelsIn,
   requiredClusterName,
-  templateMarks,
 } from './metadata.ts';
 import { convertPodTemplate, convertResources } from './pod-template.ts';
 import { convertPool, requiredReplicas } from './pool.ts';
 import { brokerSettings } from './settings.ts';
-import { convertStorage } from './storage.ts';
+import { convertClaimMarks, convertStorage } from './storage.ts';
 
 /** The facts of a cluster that its topics and users depend on. */
 export interface ConvertedCluster {
@@ -132,7 +131,7 @@ function convertBrokers(
     replicas: hasPools ? 0 : requiredReplicas(kafka),
     storage: present({
       ...own?.volume,
-      ...templateMarks(kafka.at('template', 'persistentVolumeClaim', 'metadata')),
+      ...convertClaimMarks(result, kafka.at('template', 'persistentVolumeClaim', 'metadata')),
       deletionPolicy: deletions.includes(true) && !deletions.includes(false) ? 'Delete' : undefined,
     }),
     resources: convertResources(kafka.at('resources')),
@@ -154,6 +153,7 @@ export function convertCluster(
   result: ConversionResult,
   pools: readonly ConversionResult[],
   hasHostRules: boolean,
+  hasBudgetsOff: boolean,
 ): ConvertedCluster {
   const { source } = result;
   const metadata = convertMetadata(result);
@@ -192,6 +192,7 @@ export function convertCluster(
     config,
     allowedNamespaces: watched.KafkaTopic && [watched.KafkaTopic],
     userNamespaces: watched.KafkaUser && [{ namespace: watched.KafkaUser, userNames: ['*'] }],
+    podDisruptionBudget: hasBudgetsOff ? false : undefined,
     paused: isPaused(source) || undefined,
   });
   return {

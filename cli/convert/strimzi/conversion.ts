@@ -6,6 +6,7 @@
 import { ConversionResult } from '../result.ts';
 import type { InputFile } from '../inputs.ts';
 import { convertCluster, type ConvertedCluster, homeOf } from './cluster.ts';
+import { turnsBudgetsOff } from './disruption-budget.ts';
 import { clusterNameOf, peek, requiredClusterName } from './metadata.ts';
 import { convertPool, requireDistinctNames } from './pool.ts';
 import { isConvertible, readSources } from './sources.ts';
@@ -32,6 +33,7 @@ export function convertStrimzi(files: readonly InputFile[]): ConversionResult[] 
     );
   };
   const hasHostRules = users.some(({ source }) => hasHostRule(source));
+  const hasBudgetsOff = turnsBudgetsOff(others.map(({ source }) => source));
   const clusters = kafkas.flatMap((kafka): ConvertedCluster[] => {
     const named = pools.filter((pool) => ownerOf(pool) === kafka);
     const usesPools = peek(kafka.source, 'metadata', 'annotations', 'strimzi.io/node-pools') !== 'disabled';
@@ -41,7 +43,7 @@ export function convertStrimzi(files: readonly InputFile[]): ConversionResult[] 
     const cluster = kafka.attempt('this cluster', () => {
       for (const { source } of pools.filter((pool) => mayShareNamespace(pool, kafka)))
         requireDistinctNames(kafka.source, kafka.source.name, source);
-      return convertCluster(kafka, own, hasHostRules);
+      return convertCluster(kafka, own, hasHostRules, hasBudgetsOff);
     });
     if (cluster !== undefined) return [cluster];
     for (const pool of own.filter(({ resource }) => resource !== undefined)) {

@@ -14,9 +14,15 @@ export const isConvertible = ({ apiVersion, kind }: SourceResource): boolean =>
 
 const isKustomization = (file: string): boolean => /^kustomization\.ya?ml$/.test(basename(file));
 
+/** The Deployment of the operator decides about disruption budgets. */
+const hasOperator = (text: string): boolean =>
+  text.includes('strimzi-cluster-operator') &&
+  /\bkind"?\s*:\s*["']?Deployment/.test(text) &&
+  !text.includes('{{');
+
 /** Folders have many other files. They are not parsed, so they may be templates. */
 const isRelevant = ({ name, text }: InputFile): boolean =>
-  isKustomization(name) || /kafka\.strimzi\.io\/|\bkind"?\s*:\s*["']?Kafka/.test(text);
+  isKustomization(name) || hasOperator(text) || /kafka\.strimzi\.io\/|\bkind"?\s*:\s*["']?Kafka/.test(text);
 
 const changingFields = [
   'patches',

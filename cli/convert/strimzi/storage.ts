@@ -2,6 +2,7 @@
 import { quantityOf } from '../../../operator/broker-cluster/quantity.ts';
 import { type ConversionResult, present } from '../result.ts';
 import { type SourceField, UnconvertibleError, type Values } from '../source-field.ts';
+import { templateMarks } from './metadata.ts';
 
 export interface ConvertedStorage {
   /** Size and class. */
@@ -61,6 +62,9 @@ export function convertClaimMarks(result: ConversionResult, metadata: SourceFiel
   const marks = templateMarks(metadata);
   const { [resizerLimit]: maxSize, ...annotations } = metadata.at('annotations').textMap();
   if ((quantityOf(maxSize) ?? 0) <= 0) return marks;
-  result.note(metadata.at('annotations', resizerLimit), 'became spec.storage.maxSize; raise it if a broker had several volumes');
-  return { ...marks, annotations, maxSize };
+  result.note(
+    metadata.at('annotations', resizerLimit),
+    'became spec.storage.maxSize; raise it if a broker had several volumes',
+  );
+  return present({ ...marks, annotations, maxSize });
 }

@@ -70,6 +70,15 @@ spec:
                         - rule: type(self) == int ||
                             self.matches(r'^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
                           message: must be a size above 0, such as 20Gi or 20G; write Gi or G, not GB
+                    maxSize:
+                      x-kubernetes-int-or-string: true
+                      maxLength: 32
+                      minimum: 1
+                      description: The size up to which a nearly full volume grows. If omitted, that of the BrokerCluster.
+                      x-kubernetes-validations:
+                        - rule: type(self) == int ||
+                            self.matches(r'^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
+                          message: must be a size above 0, such as 20Gi or 20G; write Gi or G, not GB
                     className:
                       type: string
                       maxLength: 253
@@ -110,7 +119,8 @@ spec:
                           - rule: type(self) == int || self.matches(r'^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
                             message: must be a number with an optional unit, such as 500m for CPU or 2Gi for memory; write Gi or G, not GB
                       maxProperties: 16
-                      description: "The most that a broker may use, such as {memory: 2Gi}."
+                      description: "The most that a broker may use, such as {memory: 2Gi}. In a new cluster, a memory request of 512Mi or more
+                        is also the default limit."
                   description: CPU and memory of a broker. A broker is one event loop and cannot use more than about 1.5 CPUs.
                 template:
                   type: object

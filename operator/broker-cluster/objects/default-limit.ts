@@ -5,7 +5,7 @@
  */
 import type { JsonObject } from '../../api/schema.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
-import { type ClusterFacts, hasAnnotation } from '../facts.ts';
+import type { ClusterFacts } from '../facts.ts';
 import { quantityOf } from '../quantity.ts';
 import * as names from './names.ts';
 import type { PodContainer } from './objects.ts';
@@ -20,7 +20,9 @@ export function hasDefaultLimit(
   const templates = [...statefulSets.values()].flatMap((set) => set.spec.volumeClaimTemplates);
   const existing = [...templates, ...claims.values()];
   if (existing.length > 0)
-    return existing.some((claim) => hasAnnotation(claim, names.defaultLimitAnnotation));
+    return existing.some(
+      ({ metadata }) => metadata.annotations?.[names.defaultLimitAnnotation] !== undefined,
+    );
   const olderData = status?.clusterId ?? spec.restoreFrom ?? spec.restoreFromBucket ?? spec.cloneFrom;
   return brokers.length === 0 && olderData === undefined;
 }

@@ -76,11 +76,10 @@ const clusters: readonly {
         { name: 'internal', type: 'Internal', port: 9092, tls: true, authentication: 'scram-sha-512' },
         {
           name: 'outside',
-          type: 'NodePort',
+          type: 'LoadBalancer',
           port: 9094,
           tls: true,
           authentication: 'tls',
-          nodePort: 30_094,
           advertisedHost: 'kafka.example.org',
         },
       ],
