@@ -1364,9 +1364,9 @@ spec:
                           - Restarting
                           - Leaving
                           - Lost
-                        description: "Joining: it is new. CatchingUp: it starts, or copies what it has missed. Restarting: another pod follows.
-                          Leaving: its data goes to the other brokers. Lost: its volume was on a node that no longer
-                          exists."
+                        description: "Joining: it is new. CatchingUp: it starts, or copies what it has missed. Restarting: another pod follows,
+                          or the pod waits for a node. Leaving: its data goes to the other brokers. Lost: its volume was
+                          on a node that no longer exists."
                       node:
                         type: string
                         maxLength: 253

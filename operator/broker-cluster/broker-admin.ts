@@ -92,6 +92,8 @@ export interface BrokerAdmin {
   disk(address: BrokerAddress): Promise<BrokerDisk | undefined>;
   /** Unlike `disk`, it lists no replicas. Undefined if the broker cannot tell. */
   space(address: BrokerAddress): Promise<VolumeSpace | undefined>;
+  /** Size of the replicas of this broker that are not in sync. Unlike its disk, it grows only by copying. */
+  copiedBytes(address: BrokerAddress, id: number): Promise<number>;
   bucket(address: BrokerAddress): Promise<BucketStatus>;
   overview(address: BrokerAddress): Promise<ClusterOverview>;
   /**

@@ -63,6 +63,7 @@ import type {
   StatefulSet,
 } from './objects/objects.ts';
 import { type BrokerSettings, settingsFingerprint, settingsOf } from './settings/settings.ts';
+import { isProgressDue } from '../runtime/waits/deadline.ts';
 
 /** Returns the address of a pod's broker, or undefined while the pod has no IP address. */
 export function addressOf(
@@ -142,6 +143,7 @@ export class FactGatherer {
         .of<BrokerBackup>(brokerBackups)
         .get({ namespace, name: cluster.spec.restoreFrom ?? '' }),
       featureLevels: await this.#featureLevels(cluster, brokers),
+      copiedBytes: await this.#copiedBytes(cluster, present),
       now: this.#clock.wall(),
       serviceAccount: named<ServiceAccount>(serviceAccounts),
       disruptionBudget,
@@ -191,6 +193,19 @@ export class FactGatherer {
       return { ...broker, space: address && (await responseOf(this.#admin.space(address))) };
     });
     return Promise.all(found);
+  }
+
+  async #copiedBytes(
+    cluster: BrokerCluster,
+    { brokers, overview }: Pick<ClusterFacts, 'brokers' | 'overview'>,
+  ): Promise<number> {
+    if (!isProgressDue(cluster.status, this.#clock.wall())) return 0;
+    const sizes = brokers.map(async ({ id, pod, identity }) => {
+      const copies = overview?.brokers.some((each) => each.id === id && each.notInSync > 0) === true;
+      const address = copies && identity !== undefined ? addressOf(cluster, pod) : undefined;
+      return (address && (await responseOf(this.#admin.copiedBytes(address, id)))) ?? 0;
+    });
+    return (await Promise.all(sizes)).reduce((sum, bytes) => sum + bytes, 0);
   }
 
   #objectsOfBrokers(cluster: BrokerCluster): Pick<ClusterFacts, 'statefulSets' | 'claims'> {

@@ -112,7 +112,9 @@ export interface GatheredFacts {
   readonly members: readonly Member[];
   /** The brokers in pods, sorted by id. */
   readonly brokers: readonly BrokerFacts[];
-  /** Preflight pods of the cluster. */
+  /** Size of all replicas that are not in sync. Only read during a long wait. */
+  readonly copiedBytes?: number;
+  /** Preflight pods and repair pods of the cluster. */
   readonly preflights: readonly Pod[];
   readonly nodes: ReadonlyMap<string, Node>;
   /** Empty if the operator may not read them. */
@@ -184,6 +186,10 @@ const failedNodeTaints = new Set<unknown>(['node.kubernetes.io/unreachable', 'no
 
 export const isOnFailedNode = ({ spec }: Pod, { nodes }: Pick<ClusterFacts, 'nodes'>): boolean =>
   nodes.get(spec?.nodeName ?? '')?.spec?.taints?.some(({ key }) => failedNodeTaints.has(key)) === true;
+
+/** An operator that may not read nodes knows none. */
+export const isOnDeletedNode = ({ spec }: Pod, { nodes }: Pick<ClusterFacts, 'nodes'>): boolean =>
+  spec?.nodeName !== undefined && nodes.size > 0 && !nodes.has(spec.nodeName);
 
 /** Returns true if the broker's container was ever started in this pod. Otherwise the pod can be deleted without a loss. */
 export function hasBegun(pod: Pod): boolean {

@@ -85,6 +85,7 @@ export class PodAdmission {
     for (const { id } of spec.replicas === 0 ? [] : members) {
       const live = statefulSets.get(id);
       if (live === undefined || brokers.some((broker) => broker.id === id)) continue;
+      if (live.spec.replicas === 0) continue;
       const present = await this.#refusalOf(live, claims.has(id));
       if (present === undefined) break;
       const set = (sets ??= wanted()).get(id)!;

@@ -253,6 +253,9 @@ export class BrokerClusterReconciler {
         await kubernetes.delete(statefulSets, keyOf(step.statefulSet), options);
         return;
       }
+      case 'scale':
+        await kubernetes.patch(statefulSets, keyOf(step.statefulSet), { spec: { replicas: step.replicas } });
+        return;
       case 'alter':
         await this.#alter(cluster, step, found);
         return;

@@ -46,6 +46,7 @@ import type { ObjectCache } from '../runtime/object-cache.ts';
 import { askAt, type AskOptions, healthAt } from './admin-http.ts';
 import { withBrokerErrors } from './failures.ts';
 import { OperatorIdentity, portsWith } from './operator-identity.ts';
+import { metadataApi, metadataRequest } from '../../common/protocol/generated/metadata.ts';
 
 const connectionOptions: ConnectionOptions = {
   clientId: 'caudal-operator',
@@ -193,6 +194,21 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
     );
     const { totalBytes = -1, usableBytes = -1 } = results[0] ?? {};
     return totalBytes <= 0 || usableBytes < 0 ? undefined : { totalBytes, freeBytes: usableBytes };
+  }
+
+  copiedBytes(address: BrokerAddress, id: number): Promise<number> {
+    return this.#connected(address, async (connection) => {
+      const metadata = await connection.request(metadataApi, metadataRequest({ topics: null }));
+      const topics = metadata.topics.flatMap(({ name, partitions: all }) => {
+        const partitions = all
+          .filter(({ replicaNodes, isrNodes }) => replicaNodes.includes(id) && !isrNodes.includes(id))
+          .map(({ partitionIndex }) => partitionIndex);
+        return name === null || partitions.length === 0 ? [] : [{ topic: name, partitions }];
+      });
+      const { results } = await connection.request(describeLogDirsApi, { topics });
+      const replicas = results[0]?.topics.flatMap(({ partitions }) => partitions) ?? [];
+      return replicas.reduce((sum, { partitionSize }) => sum + partitionSize, 0);
+    });
   }
 
   async bucket(address: BrokerAddress): Promise<BucketStatus> {

@@ -394,7 +394,7 @@ const broker: Field<BrokerStatus> = fields<BrokerStatus>(
     state: optional(
       word<BrokerState>(['Joining', 'Serving', 'CatchingUp', 'Restarting', 'Leaving', 'Lost'], {
         description:
-          'Joining: it is new. CatchingUp: it starts, or copies what it has missed. Restarting: another pod follows. Leaving: its data goes to the other brokers. Lost: its volume was on a node that no longer exists.',
+          'Joining: it is new. CatchingUp: it starts, or copies what it has missed. Restarting: another pod follows, or the pod waits for a node. Leaving: its data goes to the other brokers. Lost: its volume was on a node that no longer exists.',
       }),
     ),
     node: optional(text({ description: 'The node that the pod is on.' })),

@@ -30,6 +30,8 @@ export const beginAnewAnnotation = 'caudal.dev/begin-anew';
 export const restoreAnnotation = 'caudal.dev/restore-from-bucket';
 /** Annotation on a BrokerCluster: its restore may take the bucket from the owner that the value names. The condition Ready has the value. */
 export const takeOverAnnotation = 'caudal.dev/take-over-bucket';
+/** Annotation on a BrokerCluster: the ids of the brokers that stop, and whose volumes get a pod for offline repairs. */
+export const repairAnnotation = 'caudal.dev/repair';
 /** Annotation on a BrokerCluster: each new value restarts all brokers, one after the other. */
 export const restartAnnotation = 'caudal.dev/restart';
 /** Annotation on a BrokerCluster: each new value replaces its certificate authorities. */

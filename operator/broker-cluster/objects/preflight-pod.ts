@@ -34,7 +34,7 @@ const noCommand = '/caudal-preflight';
 /** Read-only volume sources. */
 const readOnlySources = ['configMap', 'secret', 'projected', 'downwardAPI'] as const;
 /** Fields that only apply to running containers or init containers. */
-const runtimeFields = [
+export const runtimeFields: readonly string[] = [
   'startupProbe',
   'livenessProbe',
   'readinessProbe',
@@ -43,7 +43,7 @@ const runtimeFields = [
   'restartPolicy',
 ];
 
-const without = (object: JsonObject, fields: readonly string[]): JsonObject =>
+export const without = (object: JsonObject, fields: readonly string[]): JsonObject =>
   Object.fromEntries(Object.entries(object).filter(([name]) => !fields.includes(name)));
 
 const isBroker = ({ name }: PodContainer): boolean => name === names.brokerContainer;
@@ -87,7 +87,7 @@ function onNodeOf(beside: Pod, spec: JsonObject): JsonObject {
   };
 }
 
-const dataVolume = (claimName: string): JsonObject => ({
+export const dataVolume = (claimName: string): JsonObject => ({
   name: names.dataVolume,
   persistentVolumeClaim: { claimName },
 });

@@ -61,6 +61,7 @@ import type { SettingsPlan } from './settings-plan.ts';
 import type { Step } from './steps.ts';
 import { claimMarks } from './storage-plan.ts';
 import { updatesWaitFor } from './update-permission.ts';
+import { repairPlan } from '../repair/repair-plan.ts';
 
 /** A serving broker that restarts next, and the StatefulSet of its next pod. */
 export interface Successor {
@@ -78,6 +79,8 @@ export interface ClusterPlan {
   readonly scaling: ScalePlan;
   /** The state of the work that must end before any broker starts. */
   readonly prerequisite?: Summary | undefined;
+  /** The state of an offline repair, which takes the place of all other work. */
+  readonly repair?: Summary;
   /** A broker whose volume will never return. */
   readonly lost: LostVolume | undefined;
   /** Foreign objects whose names the cluster needs, as `Kind name`. No pods are created while there are any. */
@@ -396,6 +399,14 @@ export function planFor(
   needsApply: Differs = differs,
 ): ClusterPlan {
   const plan = brokersPlan(cluster, facts, defaults, needsApply);
+  const repair = repairPlan(cluster, facts);
+  if (repair !== undefined) {
+    const budget = plan.steps.filter(
+      (step) => step.do === 'apply' && step.type.kind === 'PodDisruptionBudget',
+    );
+    const steps = cluster.spec.paused ? [] : [...budget, ...repair.steps];
+    return { ...plan, steps, successor: undefined, repair: repair.summary };
+  }
   const { obstacle } = facts.secrets;
   const first =
     formerClusterPlan(cluster, facts) ??

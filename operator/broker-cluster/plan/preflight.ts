@@ -48,9 +48,13 @@ export function needsPreflight(
   return pod === undefined ? absentPods?.corrected.has(id) !== true : failureOf(pod) === undefined;
 }
 
-/** Returns true if the image was pulled. The container then fails, because its command does not exist. */
+/**
+ * Returns true if the image was pulled. A container of the template then fails, because its command does not
+ * exist. A sidecar that a webhook has injected keeps running.
+ */
 const isPulled = ({ state }: ContainerStatus): boolean =>
-  state?.terminated !== undefined || /^(Create|Run)ContainerError$/.test(state?.waiting?.reason ?? '');
+  (state?.terminated ?? state?.running) !== undefined ||
+  /^(Create|Run)ContainerError$/.test(state?.waiting?.reason ?? '');
 
 /** Returns the pod without the statuses of containers that have passed the test. */
 function withoutPassedContainers(pod: Pod): Pod {

@@ -159,7 +159,7 @@ export function scalePlan(facts: ClusterFacts): ScalePlan {
       const replicas = overview?.brokers.find((each) => each.id === id)?.replicas ?? 0;
       if (replicas === 0 && keepsRecords(id, facts))
         return `Broker ${id} has kept records, and leaves at their deadline; see caudal kept list.`;
-      return `Broker ${id} is drained, and has ${replicas} replicas left.`;
+      return `Broker ${id} moves its replicas to the others: ${replicas} are left.`;
     }),
     ...removed.map(({ id }) => `Broker ${id} stops.`),
   ];

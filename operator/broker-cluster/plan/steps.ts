@@ -18,6 +18,8 @@ export type Step =
   | { readonly do: 'change-volume'; readonly change: VolumeChange }
   /** Deletes a StatefulSet without its pods. */
   | { readonly do: 'release'; readonly statefulSet: StatefulSet }
+  /** Stops or starts a broker, and leaves its template as it is. */
+  | { readonly do: 'scale'; readonly statefulSet: StatefulSet; readonly replicas: 0 | 1 }
   | { readonly do: 'alter'; readonly broker: BrokerFacts; readonly change: SettingsChange }
   /** Sets labels and annotations. Null deletes an annotation. */
   | {

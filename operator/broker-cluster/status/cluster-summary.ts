@@ -17,6 +17,7 @@ import {
   type Failure,
   failureOf,
   hasBegun,
+  isOnDeletedNode,
   isOnFailedNode,
   isTerminating,
   serves,
@@ -31,6 +32,8 @@ import { lossSummary, restoreSummary } from './recovery-summary.ts';
 import { growthSummary } from './volume-status.ts';
 import { wrongRackWords, zoneSummary } from './zone-summary.ts';
 import { refusesWrites } from '../../../common/admin-api/broker-problem.ts';
+import { withClusterProgress } from './progress.ts';
+import { startSummary } from './start-summary.ts';
 
 /** Problems of the executed steps. */
 export interface StepProblems {
@@ -214,6 +217,11 @@ function surroundingsSummary({ facts }: SummaryInput): Summary | undefined {
   for (const { id } of facts.members) {
     const broker = facts.brokers.find((each) => each.id === id);
     if (broker !== undefined && serves(broker)) continue;
+    if (broker !== undefined && isOnDeletedNode(broker.pod, facts)) {
+      const { metadata, spec } = broker.pod;
+      const message = `Node ${spec?.nodeName} of pod ${metadata.name} no longer exists. Kubernetes replaces the pod in about a minute.`;
+      return working('NodeNotReady', message, { cure: `Run kubectl delete pod ${metadata.name} --force.` });
+    }
     if (broker !== undefined && isOnFailedNode(broker.pod, facts)) {
       const node = broker.pod.spec?.nodeName;
       return working(
@@ -246,7 +254,10 @@ function terminationSummary(pod: Pod, now: WallMs): Summary {
   const node = pod.spec?.nodeName;
   const isOverdue = node !== undefined && now - (parseRfc3339(deletionTimestamp) ?? 0) > overdueMs;
   const next = isOverdue ? `Its grace period is over, so check node ${node}.` : 'Its broker shuts down.';
-  return working('PodTerminating', `Pod ${name} has been terminating since ${deletedAt(pod)}. ${next}`);
+  return working('PodTerminating', `Pod ${name} has been terminating since ${deletedAt(pod)}. ${next}`, {
+    progress: name,
+    extraMs: (pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000,
+  });
 }
 
 /** Reasons why a broker is not ready. */
@@ -274,16 +285,7 @@ function serviceSummary({ cluster, facts }: SummaryInput): Summary | undefined {
     );
   }
   const starting = facts.brokers.find((broker) => !serves(broker));
-  if (starting === undefined) return undefined;
-  const { pod, identity } = starting;
-  const { name } = pod.metadata;
-  if (!hasBegun(pod)) {
-    const message = `Pod ${name} has not started yet. If it does not start, kubectl describe pod ${name} shows the reason.`;
-    return working('Starting', message);
-  }
-  const problem =
-    identity === undefined || identity.health === '' ? '' : `: ${withoutFinalPeriod(identity.health)}`;
-  return working('Starting', `Pod ${name} is not ready yet${problem}. ${outOfMemoryWords(pod)}`.trimEnd());
+  return starting && startSummary(starting);
 }
 
 /** Problems that a ready broker reports, or that the active controller has found. */
@@ -297,7 +299,11 @@ function healthSummary({ facts }: SummaryInput): Summary | undefined {
   const next = restartHelps
     ? 'Its pod is replaced after a run time of ten minutes.'
     : 'The runbook has the solution.';
-  return stalled('BrokerDegraded', `Broker ${id}: ${withoutFinalPeriod(health)}. ${next}`);
+  const pool = facts.members.find((member) => member.id === id)?.pool?.metadata.name;
+  const space = /no space|\bfull\b/.test(health)
+    ? ` To get space, raise spec.storage.size${pool === undefined ? '' : ` of BrokerPool ${pool}`}.`
+    : '';
+  return stalled('BrokerDegraded', `Broker ${id}: ${withoutFinalPeriod(health)}.${space} ${next}`);
 }
 
 /** A changed pod template whose test is running or has failed. */
@@ -323,7 +329,12 @@ function scalingSummary({ cluster, facts, plan: { scaling } }: SummaryInput): Su
     );
   if (scaling.progress === '') return undefined;
   const isMigration = facts.members.some(({ isReplaced }) => isReplaced);
-  return working(isMigration ? 'Migrating' : 'Shrinking', scaling.progress);
+  const details = scaling.progress.includes('kept records')
+    ? {
+        cure: 'Wait for that deadline. Or save the records with caudal kept export, and destroy them with caudal kept destroy.',
+      }
+    : {};
+  return working(isMigration ? 'Migrating' : 'Shrinking', scaling.progress, details);
 }
 
 /** Pending work while all brokers are ready. */
@@ -334,7 +345,15 @@ function workSummary({ cluster, facts, plan, outcome }: SummaryInput): Summary |
     const { name } = (next ?? first).broker.pod.metadata;
     const waits = waitsFor === '' ? outcome.restartWaits : waitsFor;
     const wait = waits === '' ? '' : `; it waits for ${waits}`;
-    return working('Restarting', `Pod ${name} must be replaced because ${(next ?? first).why}${wait}.`);
+    // The roll of another cluster has its own deadline, and its progress is not known here.
+    const details = waits.startsWith('BrokerCluster ')
+      ? { progress: waits, limitMs: 6 * 3_600_000, cure: 'Check that cluster.' }
+      : {};
+    return working(
+      'Restarting',
+      `Pod ${name} must be replaced because ${(next ?? first).why}${wait}.`,
+      details,
+    );
   }
   if (plan.altering.length > 0) {
     return working('ApplyingConfiguration', `Settings must be changed in ${plan.altering.join(', ')}.`);
@@ -369,6 +388,7 @@ function offSummary(left: number): Summary {
 /** Returns the most important problem or pending work. Undefined if all brokers are ready and match the spec. */
 function foundSummary(input: SummaryInput): Summary | undefined {
   const { cluster, facts } = input;
+  if (input.plan.repair !== undefined) return refusalSummary(input) ?? input.plan.repair;
   if (cluster.spec.replicas === 0) return refusalSummary(input) ?? offSummary(facts.brokers.length);
   return (
     namesSummary(input) ??
@@ -408,7 +428,7 @@ function evictionWords({ cluster, facts: { evictionHold } }: SummaryInput): stri
 
 /** Each message names the sick brokers, because restarts, drains and scaling may wait for them. */
 export function summaryOf(input: SummaryInput): Summary {
-  const summary = mainSummary(input);
+  const summary = withClusterProgress(mainSummary(input), input.facts, input.plan);
   const unnamed = (input.facts.overview?.brokerProblems ?? [])
     .map(({ message }) => message)
     .filter((message) => !summary.message.includes(message));

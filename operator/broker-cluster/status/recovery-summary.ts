@@ -2,6 +2,7 @@
 import {
   beginAnewAnnotation,
   clusterLabel,
+  repairAnnotation,
   restoreAnnotation,
   takeOverAnnotation,
 } from '../../api/v1alpha1/group.ts';
@@ -55,7 +56,7 @@ function restoreWords(cluster: BrokerCluster, facts: ClusterFacts): string {
 }
 
 /** No broker knows a leader, and too few voters have data to elect one. A slow start or a broken network does not count. */
-function quorumLossSummary({ metadata }: BrokerCluster, facts: ClusterFacts): Summary | undefined {
+function quorumLossSummary(cluster: BrokerCluster, facts: ClusterFacts): Summary | undefined {
   const leaderless = facts.brokers.filter(({ identity }) => leaderlessPattern.test(identity?.health ?? ''));
   const empty = leaderless.filter(({ identity }) => emptyPattern.test(identity!.health));
   if (leaderless.length < facts.members.length) return undefined;
@@ -67,12 +68,14 @@ function quorumLossSummary({ metadata }: BrokerCluster, facts: ClusterFacts): Su
   const hasData = (id: number): boolean => !empty.some((broker) => broker.id === id);
   if (quorums.length === 0 || quorums.some(({ ids, majority }) => ids.filter(hasData).length >= majority))
     return undefined;
+  const remaining = leaderless.map(({ id }) => id).filter(hasData);
   return stalled(
     'DataLost',
     `The volumes of ${empty.map(({ pod }) => pod.metadata.name).join(', ')} are empty, so the metadata quorum has lost its majority. ` +
-      'Attach the lost volumes again, or run caudal quorum recover on a remaining volume, as the runbook describes. ' +
+      'Attach the lost volumes again, or keep the remaining records with caudal quorum recover. ' +
+      `This command starts pods for that, and changes no data: ${annotate(cluster, repairAnnotation, remaining.join())}. ` +
       'To restore the cluster or to begin anew, first give up the remaining volumes, which destroys their records: ' +
-      `kubectl delete pvc,pod --selector ${clusterLabel}=${metadata.name}`,
+      `kubectl delete pvc,pod --selector ${clusterLabel}=${cluster.metadata.name}`,
   );
 }
 
@@ -140,6 +143,7 @@ export function restoreSummary(cluster: BrokerCluster, facts: ClusterFacts): Sum
       return working(
         'Restoring',
         `Pod ${pod.metadata.name} restores from the bucket: ${withoutFinalPeriod(progress)}.`,
+        { progress: progress.replace(/; the bucket fails.*/, '') },
       );
   }
   return undefined;

@@ -16,7 +16,14 @@ import { summaryConditions } from '../../runtime/summary.ts';
 import type { ConsoleState } from '../console/keeper.ts';
 import { listenerStatuses } from '../objects/addresses.ts';
 import { clusterIdOf } from '../plan/cluster-identity.ts';
-import { type BrokerFacts, type ClusterFacts, isTerminating, serves } from '../facts.ts';
+import {
+  type BrokerFacts,
+  type ClusterFacts,
+  isOnDeletedNode,
+  isOnFailedNode,
+  isTerminating,
+  serves,
+} from '../facts.ts';
 import * as names from '../objects/names.ts';
 import { registryStatus } from '../objects/schema-registry.ts';
 import { nodeTlsIn, reachedNodeTls, runningAnnotations } from '../security/node-tls.ts';
@@ -47,12 +54,17 @@ export interface ClusterStatusInput {
 /** Matches the failed check of the disk among the reasons of `/readyz`. */
 const diskCheckPattern = /(?:^|; )disk /;
 
-function stateOf(broker: BrokerFacts, { members, overview }: ClusterFacts): BrokerState {
+function stateOf(broker: BrokerFacts, facts: ClusterFacts): BrokerState {
+  const { members, overview } = facts;
   const member = members.find(({ id }) => id === broker.id);
   if (member === undefined || member.isLeaving) return 'Leaving';
   if (serves(broker)) return 'Serving';
   if (isTerminating(broker.pod)) return 'Restarting';
-  return overview?.brokers.some(({ id }) => id === broker.id) === true ? 'CatchingUp' : 'Joining';
+  if (overview?.brokers.some(({ id }) => id === broker.id) !== true) return 'Joining';
+  const { pod } = broker;
+  const lacksNode =
+    pod.spec?.nodeName === undefined || isOnFailedNode(pod, facts) || isOnDeletedNode(pod, facts);
+  return lacksNode ? 'Restarting' : 'CatchingUp';
 }
 
 function brokerStatus(broker: BrokerFacts, { cluster, facts, plan }: ClusterStatusInput): BrokerStatus {

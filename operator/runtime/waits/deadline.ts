@@ -77,6 +77,10 @@ export function timedConditions(
   return { conditions: merged(ended), wait };
 }
 
+/** Returns true if progress would be recorded now. Until then, nobody needs to measure it. */
+export const isProgressDue = (status: TimedStatus | undefined, now: WallMs): boolean =>
+  status?.wait !== undefined && now - msOf(status.wait.since) >= progressEveryMs;
+
 /** For a controller that keeps the other fields of the last status. */
 export const withoutWait = <T extends TimedStatus>({ wait: _wait, ...rest }: T): Omit<T, 'wait'> => rest;
 

@@ -25,6 +25,7 @@ export type WaitReason =
   | 'PartitionsOffline'
   | 'PodTerminating'
   | 'Preflight'
+  | 'PreparingRepair'
   | 'Promoting'
   | 'PromotionBlocked'
   | 'PromotionGivenUp'
@@ -68,6 +69,10 @@ const limits: Readonly<Record<WaitReason, readonly [number, string]>> = {
   NodeNotReady: [15, 'Repair the node, or replace it.'],
   PodTerminating: [5, 'Repair the node of the pod, or remove the finalizer that holds the pod.'],
   Preflight: [10, 'Remove the cause in the Events of the preflight pod, or undo the change of the spec.'],
+  PreparingRepair: [
+    10,
+    'Remove the cause that kubectl describe shows for the pod of the broker or of the repair.',
+  ],
   Restarting: [30, checkBrokers],
   Restoring: [60, 'Check the logs of the brokers, and their access to the bucket or the snapshots.'],
   Securing: [30, 'Approve the update, or add an update window that begins now.'],

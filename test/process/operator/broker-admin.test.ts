@@ -36,6 +36,7 @@ async function settingOf(name: string): Promise<Setting> {
 }
 
 test('disk returns the free space, and no stored or kept bytes for a new broker', async () => {
+  assert.equal(await admin.copiedBytes(address, 1), 0);
   const { freeBytes, ...used } = (await admin.disk(address))!;
   assert.deepEqual([used, freeBytes > 0], [{ storedBytes: 0, keptBytes: 0 }, true]);
 });

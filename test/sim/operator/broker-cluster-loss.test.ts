@@ -159,7 +159,7 @@ test('empty brokers that wait for a quorum without its majority are DataLost aft
   assert.equal(fixture.condition('Stalled'), 'True DataLost');
   assert.match(
     fixture.message('Ready'),
-    /orders-1-0, orders-3-0 .*caudal quorum recover.*destroys.*kubectl delete pvc,pod --selector caudal.dev\/cluster=orders/,
+    /orders-1-0, orders-3-0 .*caudal quorum recover.*repair=2 .*destroys.*kubectl delete pvc,pod --selector caudal.dev\/cluster=orders/,
   );
 });
 

@@ -90,7 +90,7 @@ test('a full disk is reported in the condition without a restart, and the condit
   fixture.brokers.illness = 'disk /var/lib/caudal: little or no space is left: writes may be refused';
   await fixture.driver.elapse(310_000);
   assert.equal(fixture.condition('Stalled'), 'True BrokerDegraded');
-  assert.match(fixture.message('Stalled'), /Broker 1: disk.*no space is left/);
+  assert.match(fixture.message('Stalled'), /Broker 1: disk.*no space is left.*spec\.storage\.size/);
   await fixture.driver.elapse(3_600_000);
   assert.equal(fixture.brokers.starts, 1);
   fixture.brokers.illness = '';

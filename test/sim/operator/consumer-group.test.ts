@@ -445,3 +445,15 @@ test('only the groups that the change feed names are reconciled', async () => {
   await fixture.driver.settle();
   assert.equal(fixture.driver.passes.length - before, 4);
 });
+
+test('a group whose cluster never comes is Stalled at its deadline, and recovers with the cluster', async () => {
+  const fixture = new GroupFixture();
+  fixture.createGroup('g');
+  await fixture.driver.elapse(899_000);
+  assert.equal(fixture.condition('g', 'Stalled'), 'False ClusterNotFound');
+  await fixture.driver.elapse(2_000);
+  assert.equal(fixture.condition('g', 'Stalled'), 'True ClusterNotFound');
+  fixture.createCluster();
+  await fixture.driver.settle();
+  assert.equal(fixture.group('g')?.status?.wait, undefined);
+});

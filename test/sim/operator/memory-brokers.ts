@@ -86,6 +86,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   lossesOfSeveral = '';
   /** False: a drained broker keeps its replicas. */
   movesReplicas = true;
+  /** Bytes that a broker has of the replicas that are not in sync. */
+  copied = 0;
   /** Free space of each broker. A replica has 1 GB. */
   freeBytes = 1e12;
   /** The file system of the broker with this id. */
@@ -219,6 +221,10 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
 
   async space({ host }: BrokerAddress): Promise<VolumeSpace> {
     return this.spaceOf(this.#at(host).id);
+  }
+
+  async copiedBytes(): Promise<number> {
+    return this.copied;
   }
 
   async bucket({ host }: BrokerAddress): Promise<BucketStatus> {

@@ -5,6 +5,7 @@ import { operatorNamespace, StoryPlatform } from '../story-platform.ts';
 import { describeBundle } from './bundle.ts';
 import { describeTeams } from './teams.ts';
 import { describeVolumes } from './volumes.ts';
+import { describeRepair } from './repair.ts';
 
 describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, () => {
   const shared = new StoryPlatform();
@@ -16,4 +17,5 @@ describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, 
   describeBundle(shared);
   describeTeams(shared);
   describeVolumes(shared);
+  describeRepair(shared);
 });
