@@ -21,7 +21,7 @@ import {
   secrets,
 } from '../../../operator/runtime/resources.ts';
 import { type Secret, secretWith } from '../../../operator/runtime/secrets.ts';
-import { type ClusterFixture, key, type Spec, started } from './cluster-fixture.ts';
+import { type ClusterFixture, key, type Spec, started, startedOnOldClaim } from './cluster-fixture.ts';
 
 const passwords = {
   name: 'apps',
@@ -53,7 +53,7 @@ async function change(fixture: ClusterFixture, spec: Partial<Spec>): Promise<voi
 }
 
 test('a cluster without a provider keeps its pods and settings, so an upgrade of the operator restarts no broker', async () => {
-  const fixture = await started({
+  const fixture = await startedOnOldClaim({
     listeners: [passwords, { ...passwords, name: 'mutual', port: 9094, authentication: 'tls' }],
     security: { authorization: true, authorityOverlapSeconds: 60 },
     schemaRegistry: { port: 8081 },

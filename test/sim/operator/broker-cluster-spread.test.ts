@@ -15,7 +15,7 @@ import { BrokersUnavailableError } from '../../../operator/runtime/brokers.ts';
 import { keyOf } from '../../../operator/runtime/kubernetes.ts';
 import { type BrokerCluster, disruptionBudgets, nodes, pods } from '../../../operator/runtime/resources.ts';
 import { root } from '../../support/repository.ts';
-import { type ClusterFixture, key, started } from './cluster-fixture.ts';
+import { type ClusterFixture, key, started, startedOnOldClaim } from './cluster-fixture.ts';
 
 const ofNode: StoppingLoss = {
   kind: 'machine',
@@ -59,7 +59,7 @@ test('a broker reads its machine from a variable that older images ignore', asyn
 });
 
 test('the pod template has the fingerprint that it had without the machine, so a new operator restarts no broker', async () => {
-  const { pod } = await started({ image: 'caudal:0.2.0' });
+  const { pod } = await startedOnOldClaim({ image: 'caudal:0.2.0' });
   assert.equal(pod.metadata.annotations?.[templateAnnotation], '9f683e1619');
 });
 

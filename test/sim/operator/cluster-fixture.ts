@@ -5,6 +5,7 @@ import type { Prng } from '../../../common/base/prng.ts';
 import type { ConditionType } from '../../../operator/api/v1alpha1/conditions.ts';
 import { createBrokerClusterController } from '../../../operator/broker-cluster/controller.ts';
 import type { Pod } from '../../../operator/broker-cluster/objects/objects.ts';
+import { claimTemplate } from '../../../operator/broker-cluster/objects/stateful-set.ts';
 import type { KeeperDependencies } from '../../../operator/broker-cluster/security/secret-keeper.ts';
 import { operatorCryptography } from '../../../operator/os/cryptography.ts';
 import { ObjectCache } from '../../../operator/runtime/object-cache.ts';
@@ -16,6 +17,7 @@ import {
   certificates,
   pods,
   secrets,
+  volumeClaims,
 } from '../../../operator/runtime/resources.ts';
 import { ControllerDriver } from './controller-driver.ts';
 import { MemoryAcls } from './memory-acls.ts';
@@ -159,6 +161,17 @@ export class ClusterFixture {
 export async function started(spec: Partial<Spec> = {}): Promise<ClusterFixture> {
   const fixture = new ClusterFixture();
   fixture.create(spec);
+  await fixture.settle();
+  return fixture;
+}
+
+/** Starts a cluster on the claim of an earlier release, so that it gets no default of new clusters. */
+export async function startedOnOldClaim(spec: Partial<Spec>): Promise<ClusterFixture> {
+  const fixture = new ClusterFixture();
+  fixture.create(spec);
+  const claim = claimTemplate(fixture.cluster, undefined);
+  const metadata = { ...claim.metadata, namespace: key.namespace, name: 'data-orders-1-0' };
+  fixture.kubernetes.create(volumeClaims, { ...claim, metadata });
   await fixture.settle();
   return fixture;
 }
