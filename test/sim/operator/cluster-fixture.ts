@@ -42,7 +42,7 @@ export const withSecrets = <T extends CacheParts>(
 
 export class ClusterFixture {
   readonly kubernetes: MemoryKubernetes = new MemoryKubernetes();
-  readonly brokers: MemoryBrokers = new MemoryBrokers();
+  readonly brokers: MemoryBrokers;
   readonly acls: MemoryAcls = new MemoryAcls();
   readonly workloads: MemoryWorkloads;
   readonly events: MemoryEvents = new MemoryEvents();
@@ -51,13 +51,15 @@ export class ClusterFixture {
   constructor(
     prng?: Prng,
     createController: typeof createBrokerClusterController = createBrokerClusterController,
+    brokers: MemoryBrokers = new MemoryBrokers(),
   ) {
+    this.brokers = brokers;
     this.workloads = new MemoryWorkloads(this.kubernetes, this.brokers);
     this.driver = new ControllerDriver({
       kubernetes: this.kubernetes,
       ...(prng === undefined ? {} : { prng }),
     });
-    const { kubernetes, brokers, events, driver } = this;
+    const { kubernetes, events, driver } = this;
     driver.add(
       createController({
         stores: kubernetes,

@@ -277,6 +277,11 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
     return this.outOfSync.has(brokerIds[0]!) ? '' : this.losses;
   }
 
+  async offlinePartitions({ host }: BrokerAddress): Promise<readonly string[]> {
+    this.#at(host);
+    return [];
+  }
+
   async features({ host }: BrokerAddress): Promise<Record<string, number>> {
     this.#at(host);
     return Object.fromEntries(this.featureLevels);

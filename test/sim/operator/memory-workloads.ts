@@ -72,6 +72,8 @@ export class MemoryWorkloads {
   restartSteps = 0;
   /** Returns the scheduler's message for a pod that fits on no node. */
   unschedulable: (pod: Pod) => string | undefined = () => undefined;
+  /** Replaces the choice of a node for a pod that is schedulable. */
+  place: ((pod: Pod) => string) | undefined;
   /** Returns true for a pod whose broker runs, but does not become ready. */
   staysUnready: (pod: Pod) => boolean = () => false;
   /** Storage classes that do not exist. */
@@ -201,7 +203,7 @@ export class MemoryWorkloads {
     const terms = JSON.stringify(requiredTermsOf(pod));
     const inZone = nodeNames.filter((_, index) => terms.includes(`"zone-${index}"`));
     const possible = inZone.length > 0 ? inZone : nodeNames;
-    const nodeName = possible[this.#addresses % possible.length] ?? '';
+    const nodeName = this.place?.(pod) ?? possible[this.#addresses % possible.length] ?? '';
     return this.#kubernetes.edit<Pod>(pods, keyOf(pod), (object) => ({
       ...object,
       spec: { ...object.spec!, nodeName },
