@@ -55,7 +55,7 @@ spec:
                     description: The id of a broker. At least 1.
                     minimum: 1
                   x-kubernetes-list-type: set
-                  description: Brokers that leave first when the number of replicas falls. If omitted, those with the highest ids. New
+                  description: Brokers that leave first when the number of replicas falls. If omitted, those of the fullest zones. New
                     brokers never get these ids.
                   maxItems: 1000
                 voters:

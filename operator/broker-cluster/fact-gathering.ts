@@ -24,13 +24,14 @@ import {
 } from '../runtime/resources.ts';
 import type { Stores } from '../runtime/store.ts';
 import type { Clock } from '../../common/port/clock.ts';
-import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import type { BrokerAddress, BrokerAdmin } from './broker-admin.ts';
 import { evictionHold } from './objects/disruption-budget.ts';
 import {
   type BrokerFacts,
   type ClusterFacts,
+  failureOf,
   type GatheredFacts,
+  type KnownOverview,
   lastingCount,
   serves,
   type SettingsVerdict,
@@ -262,11 +263,14 @@ export class FactGatherer {
     cluster: BrokerCluster,
     brokers: readonly BrokerFacts[],
     { claims }: Pick<ClusterFacts, 'claims'>,
-  ): Promise<ClusterOverview | undefined> {
+  ): Promise<KnownOverview | undefined> {
     if ([...claims.keys(), ...brokers.map(({ id }) => id)].every((id) => id === 1)) return undefined;
     for (const address of servingAddresses(cluster, soundFirst(brokers))) {
       const overview = await responseOf(this.#admin.overview(address));
-      if (overview !== undefined) return overview;
+      if (overview === undefined) continue;
+      if (!brokers.some(({ pod }) => failureOf(pod)?.kind === 'unschedulable')) return overview;
+      // The same broker answers, and later. So it knows of each fencing that the overview shows.
+      return { ...overview, offlinePartitions: await responseOf(this.#admin.offlinePartitions(address)) };
     }
     return undefined;
   }

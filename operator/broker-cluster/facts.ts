@@ -84,9 +84,16 @@ export interface EvictionHold {
   readonly exemptPods: readonly string[];
 }
 
+export interface KnownOverview extends ClusterOverview {
+  /** The first partitions without a leader. Only read while a pod finds no node. */
+  readonly offlinePartitions?: readonly string[] | undefined;
+}
+
 export interface ClusterFacts extends GatheredFacts {
   readonly secrets: KeptSecrets;
   readonly absentPods?: AbsentPods;
+  /** Time for which no broker has been requested (turning-off.ts). */
+  readonly offForMs?: number;
 }
 
 export interface GatheredFacts {
@@ -120,7 +127,7 @@ export interface GatheredFacts {
   /** Empty if the operator may not read them. */
   readonly volumes: ReadonlyMap<string, PersistentVolume>;
   /** The brokers as the cluster knows them. Undefined if none was asked, or none responds. */
-  readonly overview: ClusterOverview | undefined;
+  readonly overview: KnownOverview | undefined;
   /** Undefined if no broker responds. */
   readonly featureLevels?: IntegerMap | undefined;
   readonly evictionHold: EvictionHold | undefined;

@@ -41,6 +41,7 @@ import { requestMark } from './volume-growth.ts';
 import { poolsOf, withAllBrokers } from './plan/pools.ts';
 import { withPullSecrets } from './objects/pull-secrets.ts';
 import { isInUse, type RestartWish } from './plan/restart-plan.ts';
+import { delayedStop, OffTimes } from './removal/turning-off.ts';
 import { RestartLimiter } from './restart-limiter.ts';
 import { restartMark } from './plan/restart-marks.ts';
 import { forgetSecrets, type KeeperDependencies, keepSecrets } from './security/secret-keeper.ts';
@@ -142,6 +143,7 @@ export class BrokerClusterReconciler {
   readonly #turns: RestartLimiter;
   readonly #consoles: ConsoleKeeper;
   readonly #groups: GroupKeeper;
+  readonly #offTimes: OffTimes;
 
   constructor(deps: ReconcilerDependencies) {
     this.#deps = deps;
@@ -152,6 +154,7 @@ export class BrokerClusterReconciler {
     this.#turns = new RestartLimiter(deps);
     this.#consoles = new ConsoleKeeper(deps, this.#applier);
     this.#groups = new GroupKeeper(deps);
+    this.#offTimes = new OffTimes(deps.clock);
   }
 
   async reconcile(key: ObjectKey, signal: AbortSignal): Promise<Result> {
@@ -166,13 +169,15 @@ export class BrokerClusterReconciler {
       this.#applier.forget(key.namespace, key.name);
       this.#consoles.forget(key);
       this.#groups.forget(key);
+      this.#offTimes.forget(key);
       forgetSecrets(this.#deps.cache, key);
       return pools.some((pool) => isInGrace(pool, now)) ? { requeueAfterMs: workingMs } : done;
     }
     const specified = withAllBrokers(withPullSecrets(found, this.#deps.pullSecrets ?? []), pools);
+    const offForMs = this.#offTimes.observe(specified);
     const gathered = await this.#facts.gather(specified, pools);
     signal.throwIfAborted();
-    const known = { ...gathered, secrets: await keepSecrets(this.#deps, specified, gathered) };
+    const known = { ...gathered, offForMs, secrets: await keepSecrets(this.#deps, specified, gathered) };
     const cluster = withOpenListener(specified, known);
     const wantedSets = () => desiredObjects(cluster, known, this.#deps).statefulSets;
     const facts = { ...known, absentPods: await this.#admission.absentPods(cluster, known, wantedSets) };
@@ -182,7 +187,10 @@ export class BrokerClusterReconciler {
     const outcome = await this.#executeSteps(cluster, { plan, facts }, signal);
     // The console gets the listeners of the spec. It must not offer one that is only open until the brokers have restarted.
     const trusted = (facts.secrets.trust ?? found.status?.security)?.trustedCertificates;
-    const consoleState = await this.#consoles.keep(specified, trusted, signal);
+    // It runs as long as the brokers do.
+    const replicas = delayedStop(cluster, facts) ? facts.members.length : specified.spec.replicas;
+    const running = { ...specified, spec: { ...specified.spec, replicas } };
+    const consoleState = await this.#consoles.keep(running, trusted, signal);
     const groupAccess = await this.#groups.keep(found, signal);
     signal.throwIfAborted();
     const status = await this.#updateStatus(cluster, { facts, plan, outcome, consoleState, groupAccess });

@@ -230,6 +230,17 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
     return words.length === 0 ? 'an answer of another broker' : words.join(' and ');
   }
 
+  async offlinePartitions(address: BrokerAddress): Promise<readonly string[]> {
+    const url = urlOf(address);
+    const { problems } = (await askAt(
+      url,
+      '/v1/safety/recovered',
+      await this.#optionsFor(address),
+    )) as StopSafety;
+    if (problems === undefined) throw new BrokersUnavailableError(`${url} sent no list of problems`);
+    return problems.find(({ kind }) => kind === 'offline-partitions')?.names ?? [];
+  }
+
   features(address: BrokerAddress): Promise<IntegerMap> {
     return this.#connected(address, (connection) => featureLevelsOf(asCluster(connection)));
   }

@@ -175,7 +175,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
     remove: optional(
       set(int32({ description: 'The id of a broker.', minimum: 1 }), {
         description:
-          'Brokers that leave first when the number of replicas falls. If omitted, those with the highest ids. New brokers never get these ids.',
+          'Brokers that leave first when the number of replicas falls. If omitted, those of the fullest zones. New brokers never get these ids.',
         maxItems: 1000,
       }),
     ),

@@ -18,6 +18,7 @@ import {
   isTerminating,
   serves,
 } from '../facts.ts';
+import { isCordoned } from '../removal/cordons.ts';
 import * as names from './names.ts';
 import type { PodDisruptionBudget } from './objects.ts';
 
@@ -46,10 +47,8 @@ function presentHold(facts: BudgetFacts): EvictionHold | undefined {
 async function drainHold(facts: BudgetFacts, mayStop: MayStop): Promise<EvictionHold | undefined> {
   const { members, brokers, nodes } = facts;
   if (!brokers.some(({ pod }) => failureOf(pod)?.kind === 'unschedulable')) return undefined;
-  const isCordoned = ({ pod }: BrokerFacts): boolean =>
-    nodes.get(pod.spec?.nodeName ?? '')?.spec?.unschedulable === true;
   const serving = brokers.filter(serves);
-  const drained = serving.filter(isCordoned);
+  const drained = serving.filter(({ pod }) => isCordoned(nodes.get(pod.spec?.nodeName ?? '')));
   if (drained.length === 0) return undefined;
   const away = members.filter(({ id }) => !serving.some((broker) => broker.id === id));
   const answer = await mayStop([...drained, ...away].map(({ id }) => id));

@@ -7,28 +7,24 @@
  */
 import type { BrokerOverview } from '../../../common/admin-api/cluster-overview.ts';
 import { type ClusterFacts, failureOf } from '../facts.ts';
-import type { LostVolume } from './lost-volumes.ts';
+import { lostVolumes } from './lost-volumes.ts';
 import type { PersistentVolumeClaim } from '../objects/objects.ts';
 import type { Step } from './steps.ts';
 import { isUnbound } from './storage-plan.ts';
 
-function reasonOf(
-  { id, state, absence }: BrokerOverview,
-  facts: ClusterFacts,
-  lost: LostVolume | undefined,
-): BrokerOverview['absence'] {
+function reasonOf({ id, state, absence }: BrokerOverview, facts: ClusterFacts): BrokerOverview['absence'] {
   // A running broker gets the default again. A report may have arrived after its return.
   if (state !== 'fenced') return 'gone';
   if (absence === 'volume-lost' || absence === 'expired') return absence;
-  if (id === lost?.id) return 'volume-lost';
+  if (lostVolumes(facts).some((lost) => lost.id === id)) return 'volume-lost';
   const pod = facts.brokers.find((broker) => broker.id === id)?.pod;
   const failure = pod && failureOf(pod);
   return failure === undefined || failure.kind === 'unschedulable' ? absence : 'restarting';
 }
 
-export const absenceSteps = (facts: ClusterFacts, lost: LostVolume | undefined): Step[] =>
+export const absenceSteps = (facts: ClusterFacts): Step[] =>
   (facts.overview?.brokers ?? []).flatMap((broker): Step[] => {
-    const reason = reasonOf(broker, facts, lost);
+    const reason = reasonOf(broker, facts);
     // Older brokers do not tell the present reason.
     if (reason === undefined || broker.absence === undefined || reason === broker.absence) return [];
     return [{ do: 'report-absence', id: broker.id, reason }];

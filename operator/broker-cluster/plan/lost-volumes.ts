@@ -1,7 +1,7 @@
 /**
  * Finds brokers whose volume will never return: it was on a node that no longer exists. Such a broker gets an empty volume after
  * `spec.replaceLostAfterSeconds`, and copies its data from the other brokers. One broker is replaced at a time, and only while the others
- * have all records.
+ * have all records (removal-check.ts).
  *
  * Volumes that several nodes can use are never lost in this way. A single broker has nobody to copy from, so its volume stays.
  */
@@ -11,6 +11,10 @@ import { type BrokerFacts, type ClusterFacts, failureOf, isTerminating } from '.
 import { hostLabel } from '../objects/names.ts';
 import { nameField, requirementsOf } from '../objects/node-affinity.ts';
 import type { Node, PersistentVolume, Pod, PersistentVolumeClaim } from '../objects/objects.ts';
+import { isCordoned } from '../removal/cordons.ts';
+import { type Objection, objectionTo } from '../removal/removal-check.ts';
+
+type VolumeFacts = Pick<ClusterFacts, 'claims' | 'volumes' | 'nodes'>;
 
 export interface LostVolume {
   readonly id: number;
@@ -20,7 +24,10 @@ export interface LostVolume {
   readonly node: string;
   /** It is time to replace it. */
   readonly isDue: boolean;
+  readonly objection: Objection | undefined;
 }
+
+type FoundVolume = Omit<LostVolume, 'isDue' | 'objection'>;
 
 /**
  * Keys whose value is one node. Other keys may stand for a zone or a rack, whose volumes return with a new node. The two cannot be told
@@ -52,7 +59,7 @@ function hostsOf({ spec }: PersistentVolume): readonly Host[] {
 }
 
 /** A node that has joined again lacks the label of a CSI driver until the driver has started, so its name counts too. */
-const nodesOf = (hosts: readonly Host[], { nodes }: ClusterFacts): readonly Node[] =>
+const nodesOf = (hosts: readonly Host[], { nodes }: VolumeFacts): readonly Node[] =>
   [...nodes.values()].filter(({ metadata }) =>
     hosts.some(({ key, name }) => (metadata.labels?.[key] ?? metadata.name) === name),
   );
@@ -61,40 +68,36 @@ const nodesOf = (hosts: readonly Host[], { nodes }: ClusterFacts): readonly Node
 export function cordonedNodeOf(id: number, facts: ClusterFacts): string | undefined {
   const volume = facts.volumes.get(facts.claims.get(id)?.spec.volumeName ?? '');
   const possible = volume === undefined ? [] : nodesOf(hostsOf(volume), facts);
-  return possible.every(({ spec }) => spec?.unschedulable === true) ? possible[0]?.metadata.name : undefined;
+  return possible.every(isCordoned) ? possible[0]?.metadata.name : undefined;
 }
 
-function lostVolumeOf({ id, pod }: BrokerFacts, facts: ClusterFacts): Omit<LostVolume, 'isDue'> | undefined {
-  const claim = facts.claims.get(id);
-  const volume = facts.volumes.get(claim?.spec.volumeName ?? '');
-  if (claim === undefined || volume === undefined || isTerminating(pod)) return undefined;
-  if (failureOf(pod)?.kind !== 'unschedulable') return undefined;
-  const hosts = hostsOf(volume);
-  const [host] = hosts;
-  if (host === undefined || nodesOf(hosts, facts).length > 0) return undefined;
-  return { id, pod, claim, node: host.name };
+/** Returns the name of a node that no longer exists, if the volume of a broker was only there. */
+export function lostNodeOf(id: number, facts: VolumeFacts): string | undefined {
+  const volume = facts.volumes.get(facts.claims.get(id)?.spec.volumeName ?? '');
+  const hosts = volume === undefined ? [] : hostsOf(volume);
+  return nodesOf(hosts, facts).length > 0 ? undefined : hosts[0]?.name;
 }
 
-/** Returns true if the other brokers have all records of this one. */
-function canCopy({ id }: BrokerFacts, { members, overview }: ClusterFacts): boolean {
-  const others = overview?.brokers.filter((broker) => broker.id !== id) ?? [];
-  return (
-    members.length > 1 &&
-    others.length > 0 &&
-    others.every((broker) => broker.state === 'active' && broker.notInSync === 0)
-  );
+function lostVolumeOf({ id, pod }: BrokerFacts, facts: ClusterFacts): FoundVolume | undefined {
+  if (isTerminating(pod) || failureOf(pod)?.kind !== 'unschedulable') return undefined;
+  const node = lostNodeOf(id, facts);
+  return node === undefined ? undefined : { id, pod, claim: facts.claims.get(id)!, node };
 }
 
-/** Returns the first broker whose volume is lost. */
-export function lostVolume({ spec }: BrokerCluster, facts: ClusterFacts): LostVolume | undefined {
-  const graceMs = spec.replaceLostAfterSeconds * 1000;
-  for (const broker of facts.brokers) {
-    const lost = lostVolumeOf(broker, facts);
-    if (lost === undefined) continue;
+export const lostVolumes = (facts: ClusterFacts): readonly FoundVolume[] =>
+  facts.brokers.flatMap((broker) => lostVolumeOf(broker, facts) ?? []);
+
+/** Returns the lost volume that is replaced now, or else the first one. */
+export function lostVolume(cluster: BrokerCluster, facts: ClusterFacts): LostVolume | undefined {
+  const graceMs = cluster.spec.replaceLostAfterSeconds * 1000;
+  const found = lostVolumes(facts);
+  const lost = found.map(({ id }) => id);
+  const judged = found.map((volume): LostVolume => {
     // The pod is as old as the loss: Kubernetes deletes the pods of a node with the node.
-    const created = parseRfc3339(broker.pod.metadata.creationTimestamp ?? '');
+    const created = parseRfc3339(volume.pod.metadata.creationTimestamp ?? '');
     const isOver = created !== undefined && facts.now - created >= graceMs;
-    return { ...lost, isDue: isOver && canCopy(broker, facts) };
-  }
-  return undefined;
+    const objection = objectionTo({ of: 'claim', id: volume.id, lost }, cluster, facts);
+    return { ...volume, objection, isDue: isOver && objection === undefined && facts.members.length > 1 };
+  });
+  return judged.find(({ isDue }) => isDue) ?? judged[0];
 }

@@ -5,13 +5,17 @@
  * If no broker is wanted, the cluster is off, and nobody leaves.
  */
 import type { BrokerCluster } from '../../runtime/resources.ts';
-import { type BrokerGroup, type ChosenMember, membersOfGroup } from './broker-group.ts';
+import { leavingIds } from '../removal/leaving-choice.ts';
+import { type BrokerGroup, sizedGroup } from './broker-group.ts';
+import { lostNodeOf } from './lost-volumes.ts';
+import { isUnwanted } from './storage-plan.ts';
 import { type ClusterFacts, hasAnnotation, isTerminating, lastingCount, type Member } from '../facts.ts';
 import * as names from '../objects/names.ts';
 import type { StatefulSet } from '../objects/objects.ts';
 import { clusterFor, deletedPool, replicasOutside } from './pools.ts';
-import { type ZoneFacts, zonesOf } from './zones.ts';
+import { isAllowedZone, type ZoneFacts, zonesOf, zonesOfVolume } from './zones.ts';
 
+type ChosenMember = Pick<Member, 'id' | 'isLeaving' | 'isReplaced' | 'pool'>;
 type MemberFacts = ZoneFacts & Pick<ClusterFacts, 'pools'>;
 
 const isDeleted = ({ metadata }: StatefulSet): boolean => metadata.deletionTimestamp !== undefined;
@@ -45,13 +49,52 @@ function chosenMembers(cluster: BrokerCluster, facts: MemberFacts): readonly Cho
   // The cluster still has to forget a drained broker. Until then, a new one with its id would be drained too.
   const drained = overview?.brokers.filter(({ draining }) => draining).map(({ id }) => id) ?? [];
   const taken = new Set([...present.keys(), ...returning.keys(), ...(cluster.spec.remove ?? []), ...drained]);
-  const chosen: ChosenMember[] = [];
-  for (const group of groupsOf(cluster, { present, returning }, facts)) {
-    const members = membersOfGroup(group, facts, taken);
-    for (const { id } of members) taken.add(id);
-    chosen.push(...members);
-  }
+  const groups = groupsOf(cluster, { present, returning }, facts).map((group) => sizedGroup(group, facts));
+  const known = groups.flatMap(({ ids, pool }) => ids.map((id) => ({ id, pool, isLeaving: false })));
+  const leaving = leavingIds(groups, zonesOf(cluster, known, facts), facts);
+  const chosen = groups.flatMap(({ ids, pool, migrating }): ChosenMember[] => {
+    const replaced = migrating.length === 0 ? undefined : leaving.findLast((id) => ids.includes(id));
+    return ids.map((id) => ({ id, pool, isLeaving: leaving.includes(id), isReplaced: id === replaced }));
+  });
+  for (const { pool, missing } of groups)
+    for (let count = 0; count < missing; count++) {
+      const member = { id: 1, pool, isLeaving: false, isReplaced: false };
+      while (taken.has(member.id) || !hasFittingClaim(cluster, member, chosen, facts)) member.id++;
+      taken.add(member.id);
+      chosen.push(member);
+    }
   return chosen.toSorted((left, right) => left.id - right.id);
+}
+
+/**
+ * Returns false if a new broker would get the volume of a removed one, and a new volume would be better. That
+ * of another pool may be on other machines.
+ */
+function hasFittingClaim(
+  whole: BrokerCluster,
+  member: ChosenMember,
+  others: readonly ChosenMember[],
+  facts: MemberFacts,
+): boolean {
+  const { id, pool } = member;
+  const claim = facts.claims.get(id);
+  if (claim === undefined) return true;
+  const cluster = clusterFor(whole, pool);
+  if (names.poolOf(claim) !== pool?.metadata.name || isUnwanted(claim, cluster.spec.storage)) return false;
+  if (lostNodeOf(id, facts) !== undefined) return false;
+  const ofVolume = zonesOfVolume(id, facts);
+  // No broker has the id 0, so it gets the zone of a broker without a volume.
+  const zones = zonesOf(whole, [...others, { ...member, id: 0 }], facts);
+  const countOf = (zone: string | undefined): number =>
+    others.filter((other) => !other.isLeaving && zones.get(other.id) === zone).length;
+  if (ofVolume.length === 0) {
+    // The scheduler would choose the zone. That is not enough for the successor of a zone's last broker.
+    const best = zones.get(0);
+    return best === undefined || countOf(best) > 0 || others.every((other) => zones.get(other.id) !== best);
+  }
+  return ofVolume.some(
+    (zone) => isAllowedZone(cluster, zone) && countOf(zone) <= countOf(zones.get(0) ?? zone),
+  );
 }
 
 /** Names of pools by the ids of their brokers. Brokers outside of pools have undefined. */

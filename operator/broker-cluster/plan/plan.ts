@@ -52,6 +52,7 @@ import { isOwned, kindAndName } from '../ownership.ts';
 import { allMistakenClaims, allVolumeChanges } from './pool-volumes.ts';
 import { needsPreflight, noPreflight, type Preflight, preflightFor } from './preflight.ts';
 import { expectedIdOf, usedAnnotationSteps, withRestoreSource } from './recovery.ts';
+import { delayedStop } from '../removal/turning-off.ts';
 import { restartMarkSteps } from './restart-marks.ts';
 import { type PodMarks, type RestartPlan, restartPlan, type RestartWish } from './restart-plan.ts';
 import { restorePlan } from './restore-plan.ts';
@@ -331,7 +332,7 @@ function brokersPlan(
   const alterations = desired.usesSettings
     ? [...plans].flatMap(([broker, plan]) => brokerSteps(broker, plan, desired.settingsMark))
     : [];
-  const scaling = scalePlan(facts);
+  const scaling = scalePlan(cluster, facts);
   const updated = updatedMembers(facts, scaling);
   const restarts = restartsFor(cluster, facts, { desired, updated, plans });
   const { preflight, held } = templatePlan(cluster, facts, { desired, updated, restarts });
@@ -371,7 +372,7 @@ function brokersPlan(
     ...preflight.spent.map((object): Step => ({ do: 'delete', type: pods, object })),
     ...restartMarkSteps(facts, restarts),
     ...(next === undefined ? [] : [{ do: 'restart' as const, ...next, together }]),
-    ...absenceSteps(facts, lost),
+    ...absenceSteps(facts),
     ...emptyVolumeSteps(facts),
     ...replacementOf(lost),
     ...scaling.steps,
@@ -410,6 +411,7 @@ export function planFor(
   const { obstacle } = facts.secrets;
   const first =
     formerClusterPlan(cluster, facts) ??
+    delayedStop(cluster, facts, plan.scaling.steps) ??
     oldImagePlan(cluster, facts) ??
     (obstacle && { steps: [], summary: obstacle }) ??
     restorePlan(cluster, facts);

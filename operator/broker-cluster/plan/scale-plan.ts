@@ -5,22 +5,23 @@
  * 2. When it has no kept records, which no other broker takes over, its StatefulSet is deleted, and its volume by `deletionPolicy`.
  * 3. The cluster forgets the broker.
  *
- * If `spec.replicas` is raised again before step 2, the broker stays. The cluster cannot shrink below the number of replicas of a topic,
+ * If `spec.replicas` is raised again before step 2, the broker stays. No broker leaves if removal-check.ts objects,
  * or if the other disks have no room for the data.
  */
-import { statefulSets, volumeClaims } from '../../runtime/resources.ts';
+import { type BrokerCluster, statefulSets, volumeClaims } from '../../runtime/resources.ts';
 import type { BrokerOverview } from '../../../common/admin-api/cluster-overview.ts';
 import type { BrokerDisk } from '../broker-admin.ts';
 import { type ClusterFacts, hasAnnotation, type Member, serves } from '../facts.ts';
 import * as names from '../objects/names.ts';
+import { type Objection, objectionTo } from '../removal/removal-check.ts';
 import type { Step } from './steps.ts';
 
 export interface ScalePlan {
   readonly steps: readonly Step[];
   /** The brokers that leave; empty if the cluster cannot shrink. */
   readonly leaving: readonly Member[];
-  /** The reason why the cluster cannot shrink; empty if it can. */
-  readonly refusal: string;
+  /** The reason why the cluster cannot shrink. */
+  readonly refusal: Objection | undefined;
   /** What happens with the brokers that leave, for messages. Empty if none does. */
   readonly progress: string;
 }
@@ -36,29 +37,19 @@ export function diskTotal(
 }
 
 /** Not checked once a drain has begun: replicas that are being copied would count twice. */
-function lackOfSpace(facts: ClusterFacts): string {
+function lackOfSpace(facts: ClusterFacts): Objection | undefined {
   const { members, statefulSets: sets } = facts;
   const leaving = members.filter(({ isLeaving }) => isLeaving);
-  if (leaving.some(({ id }) => hasAnnotation(sets.get(id), names.leavingAnnotation))) return '';
+  if (leaving.some(({ id }) => hasAnnotation(sets.get(id), names.leavingAnnotation))) return undefined;
   const staying = members.filter(({ isLeaving }) => !isLeaving);
   const needed = diskTotal(facts, leaving, 'storedBytes') ?? 0;
   const free = diskTotal(facts, staying, 'freeBytes') ?? Infinity;
-  if (needed <= free) return '';
-  return `the disks that stay lack ${Math.ceil((needed - free) / 1e9)} GB for the topics of those that leave, unless their volumes grow`;
+  if (needed <= free) return undefined;
+  return {
+    cause: `the disks that stay lack ${Math.ceil((needed - free) / 1e9)} GB for the topics of those that leave, unless their volumes grow`,
+    cure: 'Raise spec.storage.size or spec.replicas.',
+  };
 }
-
-function lackOfBrokers({ members, overview }: ClusterFacts): string {
-  const remaining = members.filter(({ isLeaving }) => !isLeaving).length;
-  if (remaining === members.length || overview === undefined || overview.replicationFactorMax <= remaining)
-    return '';
-  const { replicationFactorMax: most, topicsAtMax } = overview;
-  return `${most} brokers are needed for the topics with ${most} replicas: ${topicsAtMax.join(', ')}`;
-}
-
-/** Returns true if the cluster cannot know an unregistered broker by another id: each one that runs is a different member. */
-const hasNeverJoined = ({ members, overview }: ClusterFacts): boolean =>
-  overview?.brokers.every(({ id, state }) => state === 'fenced' || members.some((each) => each.id === id)) ===
-  true;
 
 /** This value of the mark of a leaving broker remembers its kept records while it does not answer. */
 const keepingMark = 'kept-records';
@@ -70,15 +61,13 @@ function keepsRecords(id: number, { brokers, statefulSets: sets }: ClusterFacts)
 }
 
 /** Leads a broker to the next step of leaving. */
-function leave({ id }: Member, facts: ClusterFacts): Step[] {
+function leave({ id }: Member, cluster: BrokerCluster, facts: ClusterFacts): Step[] {
   const statefulSet = facts.statefulSets.get(id);
   const { overview } = facts;
   if (statefulSet === undefined || overview === undefined) return [];
   const broker = overview.brokers.find((each) => each.id === id);
-  const isEmpty =
-    broker === undefined ? hasNeverJoined(facts) : broker.draining && broker.replicas === 0 && !broker.voter;
   const keeps = keepsRecords(id, facts);
-  if (isEmpty && !keeps) {
+  if (!keeps && objectionTo({ of: 'broker', id }, cluster, facts) === undefined) {
     const claim = facts.claims.get(id);
     const drained = { [names.drainedAnnotation]: 'true' };
     return [
@@ -135,15 +124,16 @@ const returnOf = ({ id }: Member, { claims }: ClusterFacts): Step[] => {
 const removedBrokers = ({ members, overview }: ClusterFacts): readonly BrokerOverview[] =>
   (overview?.brokers ?? []).filter(({ id, draining }) => draining && !members.some((each) => each.id === id));
 
-export function scalePlan(facts: ClusterFacts): ScalePlan {
+export function scalePlan(cluster: BrokerCluster, facts: ClusterFacts): ScalePlan {
   const { members, overview } = facts;
-  const refusal = lackOfBrokers(facts) || lackOfSpace(facts);
-  const leaving = refusal === '' ? members.filter(({ isLeaving }) => isLeaving) : [];
+  const chosen = members.filter(({ isLeaving }) => isLeaving);
+  const refusal = objectionTo({ of: 'replicas', leaving: chosen }, cluster, facts) ?? lackOfSpace(facts);
+  const leaving = refusal === undefined ? chosen : [];
   const removed = removedBrokers(facts);
   const staying = members.filter((member) => !leaving.includes(member));
   const waiting = new Set(leaving.filter((member) => mustWait(member, staying, facts)));
   const steps = [
-    ...leaving.filter((member) => !waiting.has(member)).flatMap((member) => leave(member, facts)),
+    ...leaving.filter((member) => !waiting.has(member)).flatMap((member) => leave(member, cluster, facts)),
     ...staying
       .filter(({ id }) => hasAnnotation(facts.statefulSets.get(id), names.leavingAnnotation))
       .flatMap((member) => stay(member, facts)),

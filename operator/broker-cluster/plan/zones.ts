@@ -5,13 +5,15 @@
  * 1. The zone of the node on which its pod is. The rack must name the zone in which the broker really runs.
  * 2. A zone of its volume. A storage class with `volumeBindingMode: Immediate` creates volumes without regard to the pod.
  * 3. The zone that was chosen before. A broker without a volume loses it if the zone is no longer possible.
- * 4. The possible zone with the fewest brokers. `spec.zones` also counts zones without nodes, since an autoscaler may add them.
+ * 4. The possible zone with the fewest brokers that stay. A zone in which its pool has none comes first, since other pools may leave later.
+ *    Among equal zones, it takes that of a leaving broker. `spec.zones` also counts zones without nodes, since an autoscaler may add them.
  */
 import type { BrokerCluster } from '../../runtime/resources.ts';
 import type { ClusterFacts, Member } from '../facts.ts';
 import { zoneAnnotation, zoneLabel } from '../objects/names.ts';
 import { isMet, matchesTerms, requiredTermsOf, requirementsOf } from '../objects/node-affinity.ts';
 import type { Node, PodSpec } from '../objects/objects.ts';
+import { isCordoned, whenHealthy } from '../removal/cordons.ts';
 import { clusterFor } from './pools.ts';
 import { isUnbound } from './storage-plan.ts';
 
@@ -33,7 +35,7 @@ function isUsable(cluster: BrokerCluster, node: Node): boolean {
   const { nodeSelector, tolerations } = templateOf(cluster);
   const isTainted = spec?.taints?.some(({ effect }) => effect !== 'PreferNoSchedule') === true;
   return (
-    spec?.unschedulable !== true &&
+    !isCordoned(node) &&
     (!isTainted || (tolerations?.length ?? 0) > 0) &&
     Object.entries(nodeSelector ?? {}).every(([name, value]) => metadata.labels?.[name] === value) &&
     matchesTerms(node, requiredTermsOf(cluster.spec.template?.spec))
@@ -60,6 +62,26 @@ export function isAllowedZone(cluster: BrokerCluster, zone: string): boolean {
 function possibleZones(cluster: BrokerCluster, facts: ZoneFacts): readonly string[] {
   const all = new Set([...zonesWithNodes(cluster, facts), ...(cluster.spec.zones ?? []).toSorted()]);
   return [...all].filter((zone) => isAllowedZone(cluster, zone));
+}
+
+/** Voters and replicas in so many zones survive the loss of one. */
+export const safeZoneCount = 3;
+
+/** Returns the zones without a broker in which one could run that now shares its zone. Empty if the brokers are in enough zones. */
+export function betterZones(
+  whole: BrokerCluster,
+  members: readonly Member[],
+  facts: ZoneFacts,
+): readonly string[] {
+  const used = members.flatMap(({ zone }) => zone ?? []);
+  if (new Set(used).size >= safeZoneCount) return [];
+  const crowded = members.filter(({ zone }) => used.filter((each) => each === zone).length > 1);
+  const found = [...new Set(crowded.map(({ pool }) => pool))].flatMap((pool) => {
+    const cluster = clusterFor(whole, pool);
+    const withNodes = zonesOfNodes(facts, (node) => isUsable(cluster, whenHealthy(node)));
+    return withNodes.filter((zone) => !used.includes(zone) && isAllowedZone(cluster, zone));
+  });
+  return [...new Set(found)];
 }
 
 /** Returns the zones that can use the volume of a broker. Empty if it has no such limit, or if they are unknown. */
@@ -102,18 +124,29 @@ function choicesOf(cluster: BrokerCluster, id: number, facts: ZoneFacts): readon
 /** Returns the zones by the ids of the brokers. It is empty if neither the nodes nor the spec have zones. */
 export function zonesOf(
   cluster: BrokerCluster,
-  members: readonly Pick<Member, 'id' | 'pool'>[],
+  members: readonly Pick<Member, 'id' | 'pool' | 'isLeaving'>[],
   facts: ZoneFacts,
 ): ReadonlyMap<number, string> {
   const zones = new Map<number, string>();
-  const countOf = (zone: string): number => [...zones.values()].filter((each) => each === zone).length;
+  const countOf = (among: typeof members, zone: string): number =>
+    among.filter(({ id }) => zones.get(id) === zone).length;
+  const staying = members.filter(({ isLeaving }) => !isLeaving);
   const all = members.map(({ id, pool }) => ({
     id,
+    pool,
     choices: choicesOf(clusterFor(cluster, pool), id, facts),
   }));
   // Brokers with few choices come first, so that the others can even out the zones.
-  for (const { id, choices } of all.toSorted((left, right) => left.choices.length - right.choices.length)) {
-    const [zone] = choices.toSorted((left, right) => countOf(left) - countOf(right));
+  for (const { id, pool, choices } of all.toSorted(
+    (left, right) => left.choices.length - right.choices.length,
+  )) {
+    const ofPool = staying.filter((member) => member.pool === pool);
+    const [zone] = choices.toSorted(
+      (left, right) =>
+        Math.sign(countOf(ofPool, left)) - Math.sign(countOf(ofPool, right)) ||
+        countOf(staying, left) - countOf(staying, right) ||
+        countOf(members, right) - countOf(members, left),
+    );
     if (zone !== undefined) zones.set(id, zone);
   }
   return zones;

@@ -22,6 +22,8 @@ import {
   isTerminating,
   serves,
 } from '../facts.ts';
+import { drainTaintOf } from '../removal/cordons.ts';
+import { delayedStop } from '../removal/turning-off.ts';
 import { cordonedNodeOf } from '../plan/lost-volumes.ts';
 import { lowMemorySummary, outOfMemoryWords } from './memory-limit.ts';
 import type { Pod } from '../objects/objects.ts';
@@ -100,9 +102,14 @@ function cordonSummary({ id, pod }: BrokerFacts, facts: ClusterFacts): Summary |
   const node = failureOf(pod)?.kind === 'unschedulable' ? cordonedNodeOf(id, facts) : undefined;
   if (node === undefined) return undefined;
   const volume = facts.claims.get(id)?.spec.volumeName;
+  const taint = drainTaintOf(facts.nodes.get(node));
+  const next =
+    taint === undefined
+      ? `It starts after kubectl uncordon ${node}.`
+      : `An autoscaler removes this node (${taint}). The volume is then lost, and the broker gets an empty one.`;
   return working(
     'Unschedulable',
-    `Pod ${pod.metadata.name} needs volume ${volume}, which exists only on the cordoned node ${node}. It starts after kubectl uncordon ${node}.`,
+    `Pod ${pod.metadata.name} needs volume ${volume}, which exists only on the cordoned node ${node}. ${next}`,
   );
 }
 
@@ -180,10 +187,14 @@ function lostVolumeSummary({ cluster, facts, plan: { lost } }: SummaryInput): Su
       'DataLost',
       `${what}. Add this node again, or delete the claim and the pod, and restore the data from ${cluster.spec.bucket?.url ?? 'a backup'}. That gives up the records that only this volume has.`,
     );
+  const { cause, cure } = lost.objection ?? {};
+  if (cure !== undefined) return stalled('BrokerLost', `${what}. The claim stays, because ${cause}. ${cure}`);
   const seconds = cluster.spec.replaceLostAfterSeconds;
+  const now = cause === undefined ? '' : ` At present, ${cause}.`;
   return working(
     'BrokerLost',
-    `${what}. The broker gets an empty volume after ${seconds} seconds, when the other brokers have all records.`,
+    `${what}. The broker gets an empty volume after ${seconds} seconds, when the other brokers have all records.${now}`,
+    { extraMs: seconds * 1000 },
   );
 }
 
@@ -322,10 +333,10 @@ function preflightSummary({ plan: { preflight } }: SummaryInput): Summary | unde
 /** Brokers that leave, or cannot leave. */
 function scalingSummary({ cluster, facts, plan: { scaling } }: SummaryInput): Summary | undefined {
   const { replicas } = cluster.spec;
-  if (scaling.refusal !== '')
+  if (scaling.refusal !== undefined)
     return stalled(
       'CannotShrink',
-      `${replicas} brokers are requested, but ${scaling.refusal}. All ${facts.members.length} brokers stay. Reduce the replicas of these topics, or raise spec.replicas.`,
+      `${replicas} brokers are requested, but ${scaling.refusal.cause}. All ${facts.members.length} brokers stay. ${scaling.refusal.cure}`,
     );
   if (scaling.progress === '') return undefined;
   const isMigration = facts.members.some(({ isReplaced }) => isReplaced);
@@ -389,7 +400,8 @@ function offSummary(left: number): Summary {
 function foundSummary(input: SummaryInput): Summary | undefined {
   const { cluster, facts } = input;
   if (input.plan.repair !== undefined) return refusalSummary(input) ?? input.plan.repair;
-  if (cluster.spec.replicas === 0) return refusalSummary(input) ?? offSummary(facts.brokers.length);
+  if (cluster.spec.replicas === 0)
+    return refusalSummary(input) ?? delayedStop(cluster, facts)?.summary ?? offSummary(facts.brokers.length);
   return (
     namesSummary(input) ??
     refusalSummary(input) ??

@@ -41,6 +41,10 @@ test('disk returns the free space, and no stored or kept bytes for a new broker'
   assert.deepEqual([used, freeBytes > 0], [{ storedBytes: 0, keptBytes: 0 }, true]);
 });
 
+test('a healthy broker has no offline partitions', async () => {
+  assert.deepEqual(await admin.offlinePartitions(address), []);
+});
+
 test('identity returns the broker id, the cluster id, the version and the health', async () => {
   const identity = await admin.identity(address);
   assert.match(identity.clusterId, /^[\w-]{22}$/);

@@ -257,7 +257,10 @@ test('a paused cluster keeps its console, and a stopped one stops it', async () 
   const fixture = await started({ console: {} });
   await change(fixture, { paused: true, console: undefined });
   assert.deepEqual(kindsOf(fixture), ['Deployment', 'Service']);
-  await change(fixture, { paused: false, console: {}, replicas: 0 });
+  fixture.edit(() => ({ paused: false, console: {}, replicas: 0 }));
+  await fixture.run(12);
+  assert.equal(deploymentOf(fixture).spec.replicas, 1, 'the brokers still serve');
+  await fixture.run(30);
   assert.deepEqual(
     [deploymentOf(fixture).spec.replicas, fixture.condition('ConsoleReady')],
     [0, 'False Stopped'],

@@ -127,6 +127,7 @@ test('a migration continues while the number of brokers changes, and brokers in 
 test('a cluster that is off is not migrated until it is on again', async () => {
   const fixture = await started({ replicas: 3, ...storage('slow') });
   fixture.edit(() => ({ ...storage('fast'), replicas: 0 }));
+  await fixture.run(30);
   await fixture.settle();
   assert.equal(fixture.condition('Ready'), 'True Off');
   assert.equal(fixture.kubernetes.all<PersistentVolumeClaim>(volumeClaims).length, 3);

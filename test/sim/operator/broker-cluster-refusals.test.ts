@@ -129,6 +129,7 @@ test('a rejection is also reported while the cluster is scaled to 0', async () =
   const fixture = await started();
   refuse(fixture, 'StatefulSet', invalid);
   fixture.edit(() => ({ replicas: 0 }));
+  await fixture.run(30);
   await fixture.settle();
   assert.equal(fixture.condition('Stalled'), 'True ObjectRefused');
 });

@@ -233,6 +233,7 @@ test('StorageMatches reports a volume that is larger than asked or cannot grow; 
 test('replicas 0 stops the broker and keeps its volume; replicas 1 starts the same broker again', async () => {
   const fixture = await started();
   fixture.edit(() => ({ replicas: 0 }));
+  await fixture.run(30);
   await fixture.settle();
   // Helm and Flux (kstatus) wait for Ready after they applied a resource.
   assert.equal(fixture.condition('Ready'), 'True Off');

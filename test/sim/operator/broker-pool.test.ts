@@ -220,6 +220,7 @@ test('a cluster whose brokers are all in pools is off only while no pool has bro
   assert.equal(idsIn(fixture, 'only'), '1 2 3');
   await assertServes(fixture);
   editPool(fixture, 'only', { replicas: 0 });
+  await fixture.run(30);
   await settle(fixture);
   assert.equal(fixture.condition('Ready'), 'True Off');
   assert.equal(availabilityOf(fixture.cluster), 'off');

@@ -6,6 +6,7 @@ import { describeBundle } from './bundle.ts';
 import { describeTeams } from './teams.ts';
 import { describeVolumes } from './volumes.ts';
 import { describeRepair } from './repair.ts';
+import { describeSafety } from './safety.ts';
 
 describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, () => {
   const shared = new StoryPlatform();
@@ -18,4 +19,5 @@ describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, 
   describeTeams(shared);
   describeVolumes(shared);
   describeRepair(shared);
+  describeSafety(shared);
 });

@@ -30,7 +30,7 @@ const dayMs = 86_400_000;
 
 export class EditedCluster {
   readonly brokers: ReplicatedBrokers = new ReplicatedBrokers();
-  readonly fixture: ClusterFixture = new ClusterFixture(undefined, this.brokers);
+  readonly fixture: ClusterFixture = new ClusterFixture(undefined, undefined, this.brokers);
   readonly nodes: LocalNodes = new LocalNodes(this.fixture);
   readonly sizes: Map<string, number> = new Map([['main', 3]]);
   #lostNode: string | undefined;
@@ -138,7 +138,9 @@ export class EditedCluster {
   async drainNode(name: string, spec: NonNullable<Node['spec']>): Promise<void> {
     await this.run(1);
     if (this.#closedNode !== undefined || name === this.#lostNode) return;
-    const mustEnd = this.#isReady && this.brokers.logs.every(({ copies }) => copies.size === 3) &&
+    const mustEnd =
+      this.#isReady &&
+      this.brokers.logs.every(({ copies }) => copies.size === 3) &&
       this.brokers.stoppedWithout(this.nodes.podsOn(name).map(idOf)).length === 0;
     this.#closedNode = name;
     this.nodes.setSpec(name, spec);
@@ -187,7 +189,8 @@ export class EditedCluster {
     const serving = fixture.brokerPods.filter(isReady);
     brokers.step(new Map(serving.map((pod) => [idOf(pod), zoneOf(pod.spec!.nodeName!)])));
     for (const { error } of fixture.driver.passes.splice(0)) assert.ifError(error);
-    for (const { name, copies } of brokers.logs) assert.ok(copies.size > 0, `the records of ${name} are lost`);
+    for (const { name, copies } of brokers.logs)
+      assert.ok(copies.size > 0, `the records of ${name} are lost`);
     if (!this.#isOn) return;
     assert.ok(brokers.stoppedWithout([]).length === 0, `writes have stopped: ${this.state}`);
     const zones = new Set(brokers.staying.flatMap((id) => brokers.zones.get(id) ?? []));

@@ -4,9 +4,21 @@
  */
 import { isReady } from '../../../../operator/broker-cluster/facts.ts';
 import { hostLabel, zoneAnnotation, zoneLabel } from '../../../../operator/broker-cluster/objects/names.ts';
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, PodDisruptionBudget } from '../../../../operator/broker-cluster/objects/objects.ts';
+import type {
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  PodDisruptionBudget,
+} from '../../../../operator/broker-cluster/objects/objects.ts';
 import { keyOf } from '../../../../operator/runtime/kubernetes.ts';
-import { disruptionBudgets, nodes, persistentVolumes, pods, volumeClaims } from '../../../../operator/runtime/resources.ts';
+import {
+  disruptionBudgets,
+  nodes,
+  persistentVolumes,
+  pods,
+  volumeClaims,
+} from '../../../../operator/runtime/resources.ts';
 import { type ClusterFixture, key } from '../cluster-fixture.ts';
 import { isPreflight } from '../memory-workloads.ts';
 

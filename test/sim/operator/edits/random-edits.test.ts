@@ -1,6 +1,7 @@
 // Random sequences of edits beside lost, returning and tainted nodes, old claims and sidecars. An edit often
 // comes before the last one has ended. edited-cluster.ts has the checks. CAUDAL_SEED replays one sequence.
 
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { Prng } from '../../../../common/base/prng.ts';
@@ -41,11 +42,15 @@ async function act(cluster: EditedCluster, prng: Prng, log: string[]): Promise<v
     [3 * moves, `apply ${layout.join(' ')}`, () => cluster.apply(...layout)],
     [moves, 'migrate', () => cluster.migrate()],
     [1, 'update', () => cluster.update()],
-    [1, 'turn off and on', () => {
-      // A broker could not start again on a closed node.
-      cluster.openNode();
-      return cluster.turnOffAndOn(prng.shuffle([...cluster.sizes]));
-    }],
+    [
+      1,
+      'turn off and on',
+      () => {
+        // A broker could not start again on a closed node.
+        cluster.openNode();
+        return cluster.turnOffAndOn(prng.shuffle([...cluster.sizes]));
+      },
+    ],
     [1, 'delete old claims', () => cluster.deleteOldClaims()],
     [1, 'inject sidecars', () => cluster.nodes.injectSidecars()],
     [3 - 2 * moves, `single copy on ${idOf(pod)}`, () => cluster.brokers.addSingleCopy(idOf(pod))],
@@ -54,7 +59,9 @@ async function act(cluster: EditedCluster, prng: Prng, log: string[]): Promise<v
     [2 * moves, `drain ${node}`, () => cluster.drainNode(node, prng.pick(closings))],
     [1, 'open the node', () => cluster.openNode()],
   ];
-  const [, text, run] = prng.pick(actions.flatMap((action) => Array.from({ length: action[0] }, () => action)));
+  const [, text, run] = prng.pick(
+    actions.flatMap((action) => Array.from({ length: action[0] }, () => action)),
+  );
   log.push(text);
   await run();
   await (prng.chance(0.5) ? cluster.settle() : cluster.run(prng.below(6)));
@@ -71,6 +78,6 @@ for (let seed = firstSeed; seed < firstSeed + seedCount(12); seed++)
       while (log.length < actionsPerSeed) await act(cluster, prng, log);
       await cluster.finish();
     } catch (error) {
-      throw new Error(`CAUDAL_SEED=${seed}: ${(error as Error).message} (${log.join('; ')})`, { cause: error });
+      assert.fail(`CAUDAL_SEED=${seed}: ${log.join('; ')}: ${(error as Error).stack}`);
     }
   });
