@@ -39,6 +39,25 @@ test('a secret is hidden by its place, its name, its form or its value', async (
   assert.throws(() => settingsOfFile('a.yaml', 'a: "PLANTED'), { message: 'a.yaml has a syntax error' });
 });
 
+for (const [what, content] of Object.entries({
+  'a password with a slash in a URL': { url: 's3://AKIA:a/PLANTED@bucket/folder' },
+  'the last line of a key in a log': '-----BEGIN PRIVATE KEY-----\nPLANTED=\n-----END PRIVATE KEY-----\n',
+  'a key of another product in a settings file': settingsOfFile(
+    'server.properties',
+    'rsm.azure.account.key=PLANTED\nrsm.azure.connection.string=A=b;AccountKey=PLANTED\nother.license=PLANTED',
+  ),
+}))
+  test(`${what} is hidden`, async () => assert.doesNotMatch(await stored(content), /PLANTED/));
+
+test('the version of a Secret and the time of its change hide no equal numbers and times', async () => {
+  const time = '2026-01-01T00:00:00Z';
+  const value = {
+    annotations: { 'caudal.dev/secrets-changed': time, 'caudal.dev/secret-versions': '12345678' },
+    status: { secretVersion: '12345678', lastTransitionTime: time, endOffset: 9_123_456_789 },
+  };
+  assert.deepEqual(JSON.parse(await stored(value)), value);
+});
+
 test('references to secrets, our own variables and metrics stay', async () => {
   const value = {
     secret: { secretName: 'main-tokens', items: [{ key: 'tokens' }] },

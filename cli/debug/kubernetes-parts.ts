@@ -30,6 +30,9 @@ interface ListedResource {
     readonly fieldPath?: string;
   };
   readonly reason?: string;
+  readonly spec?: {
+    readonly containers?: readonly { readonly env?: readonly { readonly name: string }[] }[];
+  };
   readonly status?: {
     readonly containerStatuses?: readonly ListedContainer[];
     readonly initContainerStatuses?: readonly ListedContainer[];
@@ -65,9 +68,13 @@ const optionalKinds = [
   'certificates.cert-manager.io',
 ];
 const ofClusters = '--selector=caudal.dev/cluster';
-const ofComponent = (name: string): string =>
-  `--selector=app.kubernetes.io/part-of=caudal,app.kubernetes.io/component=${name}`;
+const ofSettings = '--selector=app.kubernetes.io/part-of=caudal,app.kubernetes.io/component=broker-settings';
+const ofAnyOperator = '--selector=app.kubernetes.io/component=operator';
 const ownContainers: ReadonlySet<string> = new Set(['broker', 'console', 'operator']);
+
+/** Helm values can replace the labels that name Caudal, but the chart always sets this variable. */
+const isOwnOperator = ({ spec }: ListedResource): boolean =>
+  (spec?.containers ?? []).some(({ env = [] }) => env.some(({ name }) => name === 'CAUDAL_BROKER_IMAGE'));
 
 function prepare({ status = {}, data = {} }: ListedResource): void {
   delete status.images;
@@ -107,14 +114,14 @@ export class KubernetesParts {
   async collect(): Promise<void> {
     const { namespace, operatorNamespace } = this.#options;
     const here = `--namespace=${namespace}`;
-    const ofOperator =
+    const operatorScope =
       operatorNamespace === undefined ? '--all-namespaces' : `--namespace=${operatorNamespace}`;
     const own = new Map(ownKinds.map((kind) => [kind, this.#list(kind, [`${kind}.caudal.dev`, here])]));
     const [clusters, pods, operators] = await Promise.all([
       own.get('brokerclusters')!,
       this.#list('pods', ['pods', here, ofClusters]),
-      this.#list('operator-pods', ['pods', ofOperator, ofComponent('operator')]),
-      this.#list('settings', ['configmaps', here, ofComponent('broker-settings')]),
+      this.#list('operator-pods', ['pods', operatorScope, ofAnyOperator], isOwnOperator),
+      this.#list('settings', ['configmaps', here, ofSettings]),
       // A claim that a person has made has no labels.
       this.#list('persistentvolumeclaims', ['persistentvolumeclaims', here]),
       this.#list('nodes', ['nodes']),

@@ -8,9 +8,10 @@
 export const hidden = '[hidden]';
 
 const secretWord =
-  /pass(?:word|wd|phrase)|secret|token|jaas|credential|(?:api|access|private|store|ssl).?key|headers|user.?info|^authorization$|^user_/i;
+  /pass(?:word|wd|phrase)|secret|token|jaas|credential|license|(?:api|access|account|private|store|ssl).?key|headers|user.?info|^authorization$|^user_/i;
 /** Such a name refers to a secret, or tunes its use. */
-const harmlessEnd = /(?:[._-](?:ms|seconds|file|location|url|type|algorithm|class)|secretName|_total)$/i;
+const harmlessEnd =
+  /(?:[._-](?:ms|seconds|file|location|url|type|algorithm|class)|secretName|secret-?Versions?|secrets-changed|_total)$/i;
 const isSecretName = (name: string): boolean =>
   name.startsWith('user_') || (secretWord.test(name) && !harmlessEnd.test(name));
 
@@ -30,10 +31,14 @@ const secretForms: readonly RegExp[] = [
   /-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?(?:-----END [A-Z ]*-----|$)/g,
   // A line of a key whose first line is elsewhere.
   /^[ \t]*[A-Za-z0-9+/]{60,76}={0,2}\r?$/gm,
+  // The login of a URL. Keys of AWS have slashes, which people do not escape.
+  /(?<=:\/\/)[^\s/:"]{0,200}:[^\s"]{1,1000}(?=@)/g,
   /(?<=:\/\/)[^\s/]{1,1000}(?=@)/g,
   /(?<=\b(?:Bearer|Basic) )[\w.~+/=-]{8,}/g,
   /(?<![\w-])eyJ[\w-]+\.[\w-]+\.[\w-]*/g,
 ];
+/** It can be short, so only the next line shows what it is. */
+const lastLineOfKey = /^[ \t]*[A-Za-z0-9+/=]{1,76}(?=\r?\n[ \t]*-----END [A-Z ]*PRIVATE KEY)/gm;
 const urlQuery = /(https?:\/\/[^\s?"]{1,1000}\?)[^\s"]+/g;
 const assignment = /(?<![\w.-])([\w.-]+)(?:\\*["'])?[ \t]*[=:]/g;
 
@@ -86,7 +91,7 @@ export class Redaction {
 
   /** Lines of JSON stay JSON. */
   lines(text: string): string {
-    return text.replace(/.+/g, (line) => {
+    return text.replace(lastLineOfKey, hidden).replace(/.+/g, (line) => {
       if (!line.startsWith('{')) return redactedText(line);
       try {
         return JSON.stringify(this.value(JSON.parse(line)));

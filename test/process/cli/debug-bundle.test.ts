@@ -66,11 +66,20 @@ test('on Kubernetes, a missing right costs one part, and foreign output is left 
       message: 'PLANTED',
     },
   );
+  const operator = (name: string, variable: string): object => ({
+    metadata: { name, namespace: 'system' },
+    spec: { containers: [{ env: [{ name: variable }] }] },
+    status: { containerStatuses: [{ name: 'operator', restartCount: 1 }] },
+  });
+  // The Helm value commonLabels has replaced the label part-of.
+  const operators = list(operator('caudal', 'CAUDAL_BROKER_IMAGE'), operator('PLANTED', 'OTHER'));
   const script = `#!/bin/sh
 case "$*" in
   *secret*|*sidecar*) ${list({ content: 'PLANTED' })};;
   'get brokerclusters'*) ${list({ metadata: { name: 'main' } })};;
   'get pods --namespace=shop'*) ${list({ metadata: { name: 'main-1-0', namespace: 'shop' }, status: { containerStatuses } })};;
+  'get pods'*part-of=caudal*) ${list()};;
+  'get pods'*) ${operators};;
   'get configmaps'*) ${list({ data: { 'broker.yaml': 'ssl.key.password: PLANTED' } })};;
   'get events'*) ${events};;
   'get nodes'*) echo Forbidden >&2; exit 1;;
@@ -86,6 +95,7 @@ esac
   const { problems } = JSON.parse(partOf(bundle, 'index.json')) as { problems: unknown };
   assert.deepEqual(problems, [{ part: 'kubernetes/nodes.json', reason: 'Forbidden' }]);
   assert.equal(partOf(bundle, 'pods/main-1-0/previous.log'), 'crashed\n');
+  assert.equal(partOf(bundle, 'pods/caudal/previous.log'), 'crashed\n');
   assert.match(partOf(bundle, 'pods/main-1-0/ready.json'), /failed/);
   assert.match(partOf(bundle, 'kubernetes/events.json'), /no volume/);
   assert.deepEqual(partsWith(bundle, 'PLANTED'), []);
