@@ -43,7 +43,7 @@ export const covers = (patterns: readonly string[], wanted: string): boolean =>
     pattern.endsWith('*') ? wanted.startsWith(pattern.slice(0, -1)) : wanted === pattern,
   );
 
-/** Returns the limits that the cluster gives to the Users and Schemas in the namespace of a resource. */
+/** Returns the limits that the cluster gives to the namespace of a resource. */
 export const limitsOf = ({ metadata }: KubeObject, { spec }: BrokerCluster): UserNamespace | undefined =>
   spec.userNamespaces?.find(({ namespace }) => namespace === metadata.namespace);
 

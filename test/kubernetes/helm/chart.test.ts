@@ -118,6 +118,11 @@ test(
   },
 );
 
+test('only lease.create=false leaves the Lease out', options, async () => {
+  assert.match(await renderText('defaults', ['lease=null']), /^kind: Lease$/m);
+  assert.doesNotMatch(await renderText('defaults', ['lease.create=false']), /^kind: Lease$/m);
+});
+
 test('the schema has the same top-level values as values.yaml', () => {
   const values = parse(chartFile('values.yaml')) as object;
   const schema = JSON.parse(chartFile('values.schema.json')) as { properties: object };
