@@ -38,6 +38,7 @@ import { roomCondition } from './volume-status.ts';
 import { workOf } from './work-status.ts';
 import { zoneOfNode } from '../plan/zones.ts';
 import { timedConditions } from '../../runtime/waits/deadline.ts';
+import { lostVolumes } from '../plan/lost-volumes.ts';
 
 export interface ClusterStatusInput {
   readonly cluster: BrokerCluster;
@@ -67,7 +68,7 @@ function stateOf(broker: BrokerFacts, facts: ClusterFacts): BrokerState {
   return lacksNode ? 'Restarting' : 'CatchingUp';
 }
 
-function brokerStatus(broker: BrokerFacts, { cluster, facts, plan }: ClusterStatusInput): BrokerStatus {
+function brokerStatus(broker: BrokerFacts, { cluster, facts }: ClusterStatusInput): BrokerStatus {
   const { pod, identity } = broker;
   const { name } = pod.metadata;
   const before = cluster.status?.brokers?.find((known) => known.pod === name);
@@ -82,7 +83,7 @@ function brokerStatus(broker: BrokerFacts, { cluster, facts, plan }: ClusterStat
     id: identity?.id ?? broker.id,
     pod: name,
     ...(pool === undefined ? {} : { pool }),
-    state: plan.lost?.id === broker.id ? 'Lost' : stateOf(broker, facts),
+    state: lostVolumes(facts).some(({ id }) => id === broker.id) ? 'Lost' : stateOf(broker, facts),
     ...(node === undefined ? {} : { node }),
     ...(zone === undefined ? {} : { zone }),
     ...(claim === undefined ? {} : { volumeClaim: claim.metadata.name, volumeSize: sizeOf(claim) }),
