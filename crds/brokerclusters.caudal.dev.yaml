@@ -446,8 +446,12 @@ spec:
                           - Internal
                           - NodePort
                           - LoadBalancer
-                        description: "How clients reach it: from pods of this Kubernetes cluster, through a port of its nodes, or through a load
-                          balancer. Default: Internal."
+                          - TLSRoute
+                          - Ingress
+                          - Route
+                        description: "How clients reach it: from pods of this Kubernetes cluster, through a port of its nodes, through a load
+                          balancer, or through one port of a proxy that reads TLSRoutes, Ingresses or the Routes of
+                          OpenShift. Default: Internal."
                         default: Internal
                       port:
                         type: integer
@@ -470,6 +474,150 @@ spec:
                         type: boolean
                         description: "True: a listener with scram-sha-512 also accepts the tokens of spec.security.oidc. So programs and people
                           can share it, and the schema registry."
+                      certificateSecretRef:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 253
+                            description: The Secret, in the namespace of the cluster.
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          certificate:
+                            type: string
+                            maxLength: 253
+                            description: "Its key with the certificate, followed by its intermediate authorities, in PEM. Default: tls.crt."
+                            default: tls.crt
+                            minLength: 1
+                          key:
+                            type: string
+                            maxLength: 253
+                            description: "Its key with the private key, without a password, in PEM. Default: tls.key."
+                            default: tls.key
+                            minLength: 1
+                        required:
+                          - name
+                        x-kubernetes-map-type: atomic
+                        description: Your own certificate for this listener. If the Secret has the key ca.crt, Users and the console trust those
+                          authorities. A renewal needs no restart.
+                      alternativeNames:
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 253
+                          description: A host name, which may begin with a wildcard, or an IP address.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^(([*][.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*|([0-9a-f]{0,4}:){2,7}[0-9a-f]{0,4})$')
+                              message: must be a host name or an IP address, in lower case and without a port
+                        x-kubernetes-list-type: set
+                        description: Further names that the certificate of the listener must have.
+                        maxItems: 32
+                      clientCaSecretRef:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 253
+                            description: The Secret, in the namespace of the cluster.
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          key:
+                            type: string
+                            maxLength: 253
+                            description: "Its key with the certificates of the authorities, in PEM. Default: ca.crt."
+                            default: ca.crt
+                            minLength: 1
+                        required:
+                          - name
+                        x-kubernetes-map-type: atomic
+                        description: Your own authorities for the certificates of clients. The listener also accepts the certificates of Users.
+                      route:
+                        type: object
+                        properties:
+                          host:
+                            type: string
+                            maxLength: 253
+                            description: The host name for bootstrap.servers. It leads to any ready broker.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)+$')
+                                message: must be a host name in lower case, such as kafka.example.com
+                          brokerHost:
+                            type: string
+                            maxLength: 253
+                            description: The host name of each broker, with {id} in place of its id, such as kafka-{id}.example.com.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([a-z0-9][-a-z0-9]*)?[{]id[}]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)+$')
+                                message: must be a host name with {id} before its first dot, such as kafka-{id}.example.com
+                          port:
+                            type: integer
+                            format: int32
+                            description: "The port of the proxy for clients. From 1 to 65535. Default: 443."
+                            default: 443
+                            minimum: 1
+                            maximum: 65535
+                          parentRef:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 253
+                                description: Its metadata.name.
+                                minLength: 1
+                              namespace:
+                                type: string
+                                maxLength: 253
+                                description: Its namespace. If omitted, that of the cluster.
+                                minLength: 1
+                              sectionName:
+                                type: string
+                                maxLength: 253
+                                description: One of its listeners. If omitted, all that fit the host.
+                                minLength: 1
+                            required:
+                              - name
+                            x-kubernetes-map-type: atomic
+                            description: The Gateway.
+                          className:
+                            type: string
+                            maxLength: 253
+                            description: The IngressClass. If omitted, the default class.
+                            minLength: 1
+                          labels:
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                            maxProperties: 64
+                            description: Labels of the routes.
+                          annotations:
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                            maxProperties: 64
+                            description: Annotations of the routes.
+                        required:
+                          - host
+                          - brokerHost
+                        description: The host names of a listener of type TLSRoute, Ingress or Route.
+                      ipFamilyPolicy:
+                        type: string
+                        enum:
+                          - SingleStack
+                          - PreferDualStack
+                          - RequireDualStack
+                        description: Whether the Services of this external listener have addresses of one IP family, or of both.
+                      ipFamilies:
+                        type: array
+                        items:
+                          type: string
+                          enum:
+                            - IPv4
+                            - IPv6
+                          description: An IP family.
+                        x-kubernetes-list-type: atomic
+                        description: The IP families of the Services of this external listener. Kubernetes does not allow a change of the first
+                          one.
+                        minItems: 1
+                        maxItems: 2
                       nodePort:
                         type: integer
                         format: int32
@@ -563,6 +711,29 @@ spec:
                         message: loadBalancerClass and loadBalancerSourceRanges are for listeners of type LoadBalancer
                       - rule: "!(self.name in ['admin', 'bootstrap', 'brokers'])"
                         message: admin, bootstrap and brokers are names of Services and ports that the operator makes
+                      - rule: has(self.route) == (self.type in ['TLSRoute', 'Ingress', 'Route'])
+                        message: route is required for the types TLSRoute, Ingress and Route, and not allowed otherwise
+                      - rule: "!has(self.route) || has(self.tls) && self.tls"
+                        message: "route needs tls: true, because the proxy reads the host name from the TLS handshake"
+                      - rule: "!has(self.route) || has(self.route.parentRef) == (self.type == 'TLSRoute')"
+                        message: route.parentRef is required for the type TLSRoute, and not allowed otherwise
+                      - rule: "!has(self.route) || !has(self.route.className) || self.type == 'Ingress'"
+                        message: route.className is for listeners of type Ingress
+                      - rule: "!has(self.route) || !has(self.advertisedHost) && !has(self.nodePort)"
+                        message: "route excludes advertisedHost and nodePort: brokers advertise route.brokerHost and route.port"
+                      - rule: "!has(self.certificateSecretRef) || has(self.tls) && self.tls"
+                        message: "certificateSecretRef needs tls: true"
+                      - rule: "!has(self.alternativeNames) || has(self.tls) && self.tls"
+                        message: "alternativeNames needs tls: true"
+                      - rule: "!has(self.clientCaSecretRef) || has(self.authentication) && self.authentication == 'tls'"
+                        message: "clientCaSecretRef needs authentication: tls"
+                      - rule: "!has(self.ipFamilies) || self.ipFamilies.size() < 2 || self.ipFamilies[0] != self.ipFamilies[1] &&
+                          has(self.ipFamilyPolicy) && self.ipFamilyPolicy != 'SingleStack'"
+                        message: "two ipFamilies must differ, and need ipFamilyPolicy: PreferDualStack or RequireDualStack"
+                      - rule: "!has(self.ipFamilyPolicy) || self.type != 'Internal'"
+                        message: "listeners of type Internal share their Services: set spec.ipFamilyPolicy"
+                      - rule: "!has(self.ipFamilies) || self.type != 'Internal'"
+                        message: "listeners of type Internal share their Services: set spec.ipFamilies"
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -579,6 +750,9 @@ spec:
                       message: one listener must be of type Internal
                     - rule: self.all(l, self.filter(m, m.port == l.port).size() == 1)
                       message: two listeners have the same port
+                    - rule: self.all(l, !has(l.route) || self.exists_one(m, has(m.route) && (m.route.host == l.route.host ||
+                        m.route.brokerHost == l.route.brokerHost)))
+                      message: two listeners have the same route.host or route.brokerHost
                     - rule: self.all(l, l.port != 9644)
                       message: port 9644 is that of the admin endpoint
                     - rule: self.all(l, l.port != 9642 && l.port != 9643)
@@ -589,6 +763,26 @@ spec:
                   description: The DNS domain of the Kubernetes cluster, such as cluster.local. With it, listeners of type Internal
                     advertise full names, and their certificate has these names. If omitted, the names end in .svc.
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                ipFamilyPolicy:
+                  type: string
+                  enum:
+                    - SingleStack
+                    - PreferDualStack
+                    - RequireDualStack
+                  description: Whether the Services of the brokers and the console have addresses of one IP family, or of both.
+                ipFamilies:
+                  type: array
+                  items:
+                    type: string
+                    enum:
+                      - IPv4
+                      - IPv6
+                    description: An IP family.
+                  x-kubernetes-list-type: atomic
+                  description: The IP families of the Services of the brokers and the console. Kubernetes does not allow a change of the
+                    first one.
+                  minItems: 1
+                  maxItems: 2
                 security:
                   type: object
                   properties:
@@ -1201,6 +1395,9 @@ spec:
                     (!has(self.console.listener) || l.name == self.console.listener))"
                   message: "console.oidc needs security.oidc, and the console needs a listener of type Internal with authentication: oauth
                     or allowTokens: true"
+                - rule: "!has(self.ipFamilies) || self.ipFamilies.size() < 2 || self.ipFamilies[0] != self.ipFamilies[1] &&
+                    has(self.ipFamilyPolicy) && self.ipFamilyPolicy != 'SingleStack'"
+                  message: "two ipFamilies must differ, and need ipFamilyPolicy: PreferDualStack or RequireDualStack"
               default: {}
             status:
               type: object
@@ -1437,6 +1634,9 @@ spec:
                           - Internal
                           - NodePort
                           - LoadBalancer
+                          - TLSRoute
+                          - Ingress
+                          - Route
                         description: How clients reach it.
                       bootstrapServers:
                         type: string
@@ -1457,6 +1657,11 @@ spec:
                           - tls
                           - oauth
                         description: How clients prove their identity.
+                      trustedCertificates:
+                        type: string
+                        maxLength: 32768
+                        description: "Only with certificateSecretRef: the authorities that clients must trust, in PEM. Empty if the Secret names
+                          none."
                     required:
                       - name
                       - type
@@ -1508,6 +1713,11 @@ spec:
                       type: string
                       maxLength: 512
                       description: The value of schema.registry.url for clients in this Kubernetes cluster.
+                    trustedCertificates:
+                      type: string
+                      maxLength: 32768
+                      description: "Only with certificateSecretRef: the authorities that clients must trust, in PEM. Empty if the Secret names
+                        none."
                     authentication:
                       type: string
                       enum:

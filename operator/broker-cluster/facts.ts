@@ -6,7 +6,7 @@ import type { WallMs } from '../../common/base/brand.ts';
 import type { IntegerMap } from '../api/schema.ts';
 import type { NodeTls, SecurityStatus } from '../api/v1alpha1/security.ts';
 import type { KubeObject } from '../runtime/kubernetes.ts';
-import type { BrokerBackup, BrokerPool } from '../runtime/resources.ts';
+import type { BrokerBackup, BrokerCluster, BrokerPool } from '../runtime/resources.ts';
 import { parseRfc3339 } from '../runtime/rfc3339.ts';
 import type { Summary } from '../runtime/summary.ts';
 import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
@@ -62,10 +62,25 @@ export interface Member {
 export interface KeptSecrets {
   /** Undefined for a cluster without security, and if its Secrets were not checked. */
   readonly trust?: Pick<SecurityStatus, 'trustedCertificates' | 'authority' | 'replacement'>;
+  /** The authorities of the listeners with their own certificate, by the name of the listener. */
+  readonly ownTrust?: ReadonlyMap<string, string>;
   /** The reason why a Secret cannot be written. No pod may be created. */
   readonly obstacle?: Summary;
-  /** The reason why the listeners lack their certificate from cert-manager. */
+  /** The reason why the listeners lack a certificate from cert-manager or from a Secret of the user. */
   readonly problem?: Summary | undefined;
+}
+
+/** Empty for a listener without its own certificate. While the Secrets are not checked, the status keeps its value. */
+export function ownTrustOf(
+  { status }: BrokerCluster,
+  { ownTrust }: KeptSecrets,
+  listener: { readonly name: string } | undefined,
+): { readonly trustedCertificates?: string } {
+  const trustedCertificates =
+    ownTrust === undefined
+      ? status?.listeners?.find(({ name }) => name === listener?.name)?.trustedCertificates
+      : ownTrust.get(listener?.name ?? '');
+  return trustedCertificates === undefined ? {} : { trustedCertificates };
 }
 
 /** Brokers whose pods the API server does not admit (pod-admission.ts). */
@@ -91,6 +106,8 @@ export interface KnownOverview extends ClusterOverview {
 
 export interface ClusterFacts extends GatheredFacts {
   readonly secrets: KeptSecrets;
+  /** The reason why a route of a listener does not work. */
+  readonly routeProblem?: Summary | undefined;
   readonly absentPods?: AbsentPods;
   /** Time for which no broker has been requested (turning-off.ts). */
   readonly offForMs?: number;

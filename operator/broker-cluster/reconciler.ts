@@ -44,6 +44,7 @@ import { isInUse, type RestartWish } from './plan/restart-plan.ts';
 import { delayedStop, OffTimes } from './removal/turning-off.ts';
 import { RestartLimiter } from './restart-limiter.ts';
 import { restartMark } from './plan/restart-marks.ts';
+import { RouteKeeper } from './routes/keeper.ts';
 import { forgetSecrets, type KeeperDependencies, keepSecrets } from './security/secret-keeper.ts';
 import type { StepProblems, SummaryInput } from './status/cluster-summary.ts';
 import type { Step } from './plan/steps.ts';
@@ -131,6 +132,9 @@ function requeueMs(
   // Nor does it report the Ingress, the HTTPRoute or the Secrets of the console.
   const isConsoleDown = conditionOf(conditions, 'ConsoleReady')?.status === 'False';
   if (isConsoleDown || (addresses?.publicUrl ?? cluster.spec.console?.oidc) !== undefined) return refusedMs;
+  // Nor does it report the routes or the Secrets of listeners.
+  if (cluster.spec.listeners.some((one) => one.route ?? one.certificateSecretRef ?? one.clientCaSecretRef))
+    return refusedMs;
   return groupAccess === undefined ? resyncMs : groupCheckMs;
 }
 
@@ -142,6 +146,7 @@ export class BrokerClusterReconciler {
   readonly #admission: PodAdmission;
   readonly #turns: RestartLimiter;
   readonly #consoles: ConsoleKeeper;
+  readonly #routes: RouteKeeper;
   readonly #groups: GroupKeeper;
   readonly #offTimes: OffTimes;
 
@@ -153,6 +158,7 @@ export class BrokerClusterReconciler {
     this.#admission = new PodAdmission(deps.kubernetes);
     this.#turns = new RestartLimiter(deps);
     this.#consoles = new ConsoleKeeper(deps, this.#applier);
+    this.#routes = new RouteKeeper(deps, this.#applier);
     this.#groups = new GroupKeeper(deps);
     this.#offTimes = new OffTimes(deps.clock);
   }
@@ -168,6 +174,7 @@ export class BrokerClusterReconciler {
       this.#conflicts.forget(keyText(key));
       this.#applier.forget(key.namespace, key.name);
       this.#consoles.forget(key);
+      this.#routes.forget(key);
       this.#groups.forget(key);
       this.#offTimes.forget(key);
       forgetSecrets(this.#deps.cache, key);
@@ -177,7 +184,9 @@ export class BrokerClusterReconciler {
     const offForMs = this.#offTimes.observe(specified);
     const gathered = await this.#facts.gather(specified, pools);
     signal.throwIfAborted();
-    const known = { ...gathered, offForMs, secrets: await keepSecrets(this.#deps, specified, gathered) };
+    const routeProblem = await this.#routes.keep(specified, gathered, signal);
+    const secrets = await keepSecrets(this.#deps, specified, gathered);
+    const known = { ...gathered, offForMs, routeProblem, secrets };
     const cluster = withOpenListener(specified, known);
     const wantedSets = () => desiredObjects(cluster, known, this.#deps).statefulSets;
     const facts = { ...known, absentPods: await this.#admission.absentPods(cluster, known, wantedSets) };
@@ -186,11 +195,10 @@ export class BrokerClusterReconciler {
     if (plan.obstacle !== undefined) this.#turns.giveBack(cluster);
     const outcome = await this.#executeSteps(cluster, { plan, facts }, signal);
     // The console gets the listeners of the spec. It must not offer one that is only open until the brokers have restarted.
-    const trusted = (facts.secrets.trust ?? found.status?.security)?.trustedCertificates;
     // It runs as long as the brokers do.
     const replicas = delayedStop(cluster, facts) ? facts.members.length : specified.spec.replicas;
     const running = { ...specified, spec: { ...specified.spec, replicas } };
-    const consoleState = await this.#consoles.keep(running, trusted, signal);
+    const consoleState = await this.#consoles.keep(running, facts.secrets, signal);
     const groupAccess = await this.#groups.keep(found, signal);
     signal.throwIfAborted();
     const status = await this.#updateStatus(cluster, { facts, plan, outcome, consoleState, groupAccess });

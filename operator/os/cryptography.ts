@@ -1,6 +1,7 @@
 /** Cryptography on Node. Node can read certificates but not create them. The library for that is loaded with the first one. */
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import { createSecureContext } from 'node:tls';
 
 import { wallMs } from '../../common/base/brand.ts';
 import type { CertificateFacts, KeyPair, OperatorCryptography } from '../runtime/cryptography.ts';
@@ -26,8 +27,28 @@ function inspect({ certificate, key }: KeyPair): CertificateFacts | undefined {
   };
 }
 
+function certificatesIn(text: string): string | undefined {
+  const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE-----)?/g);
+  try {
+    return blocks?.map((block) => new X509Certificate(block).toString()).join('');
+  } catch {
+    return undefined;
+  }
+}
+
+function canServe({ certificate, key }: KeyPair): boolean {
+  try {
+    createSecureContext({ cert: certificate, key });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 export const operatorCryptography: OperatorCryptography = {
   randomText: () => randomBytes(32).toString('base64url'),
   issue: async (request, authority) => (await import('./certificate-issuing.ts')).issue(request, authority),
   inspect,
+  certificatesIn,
+  canServe,
 };

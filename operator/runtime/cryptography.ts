@@ -33,4 +33,8 @@ export interface OperatorCryptography {
   issue(request: CertificateRequest, authority?: KeyPair): Promise<KeyPair>;
   /** Returns undefined if a text is invalid, or if the key belongs to another certificate. */
   inspect(pair: KeyPair): CertificateFacts | undefined;
+  /** Returns only the certificates of a text, which may also have a key. Undefined if it has none, or an invalid one. */
+  certificatesIn(text: string): string | undefined;
+  /** False if a TLS server cannot use the pair, for example because its key is too short. */
+  canServe(pair: KeyPair): boolean;
 }

@@ -106,6 +106,13 @@ export const networkPolicies: ResourceType = namespaced(
 );
 export const ingresses: ResourceType = namespaced('networking.k8s.io/v1', 'Ingress', 'ingresses');
 export const httpRoutes: ResourceType = namespaced('gateway.networking.k8s.io/v1', 'HTTPRoute', 'httproutes');
+export const tlsRoutes: ResourceType = namespaced('gateway.networking.k8s.io/v1', 'TLSRoute', 'tlsroutes');
+/** The Gateway API has the version v1 of TLSRoute since its release 1.5. */
+export const earlyTlsRoutes: ResourceType = {
+  ...tlsRoutes,
+  apiVersion: 'gateway.networking.k8s.io/v1alpha2',
+};
+export const openShiftRoutes: ResourceType = namespaced('route.openshift.io/v1', 'Route', 'routes');
 export const leases: ResourceType = namespaced('coordination.k8s.io/v1', 'Lease', 'leases');
 export const events: ResourceType = namespaced('events.k8s.io/v1', 'Event', 'events');
 export const nodes: ResourceType = { apiVersion: 'v1', kind: 'Node', plural: 'nodes', namespaced: false };

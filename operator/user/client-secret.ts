@@ -8,7 +8,7 @@ import type { KeyPair } from '../runtime/cryptography.ts';
 export interface ClientSecretParts {
   readonly name: string;
   readonly listener: ListenerStatus;
-  /** In PEM. Empty if clients trust the issuer anyway. */
+  /** In PEM. Empty if clients trust the issuer anyway. A listener with its own certificate has other authorities. */
   readonly trusted: string;
   /** The password, or the certificate with its key. */
   readonly credential: string | KeyPair;
@@ -25,7 +25,8 @@ interface Texts {
 const mechanism = 'SCRAM-SHA-512';
 
 export function clientSecretTexts(parts: ClientSecretParts): StringMap {
-  const { name, listener, trusted, credential } = parts;
+  const { name, listener, credential } = parts;
+  const trusted = listener.trustedCertificates ?? parts.trusted;
   const { bootstrapServers, securityProtocol = 'PLAINTEXT' } = listener;
   const values: Record<string, string> = {
     'bootstrap.servers': bootstrapServers,
@@ -54,11 +55,20 @@ export function clientSecretTexts(parts: ClientSecretParts): StringMap {
   const lines = Object.entries({ ...properties, ...registry.properties }).map(
     ([key, value]) => `${key}=${escaped(value)}\n`,
   );
-  return { ...values, ...registry.values, username: name, 'client.properties': lines.join('') };
+  const authorities = [...new Set([values['ca.crt'], registry.values['ca.crt']])].join('');
+  return {
+    ...values,
+    ...registry.values,
+    ...(authorities !== '' && { 'ca.crt': authorities }),
+    username: name,
+    'client.properties': lines.join(''),
+  };
 }
 
 /** The settings of Confluent's serializers. A User that cannot log in to the registry gets none. */
-function registryTexts({ name, trusted, credential, registry }: ClientSecretParts): Texts {
+function registryTexts(parts: ClientSecretParts): Texts {
+  const { name, credential, registry } = parts;
+  const trusted = registry?.trustedCertificates ?? parts.trusted;
   const own = typeof credential === 'string' ? 'scram-sha-512' : 'tls';
   if (registry === undefined || (registry.authentication ?? own) !== own)
     return { values: {}, properties: {} };

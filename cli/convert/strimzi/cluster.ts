@@ -6,7 +6,7 @@ import type { SourceResource } from '../manifests.ts';
 import { type ConversionResult, present } from '../result.ts';
 import { type SourceField, UnconvertibleError, type Values } from '../source-field.ts';
 import { reportAuthorities } from './certificates-and-addresses.ts';
-import { convertListeners } from './listeners.ts';
+import { convertListeners, ipFamiliesIn } from './listeners.ts';
 import {
   annotationOf,
   clusterNameOf,
@@ -188,6 +188,7 @@ export function convertCluster(
   result.finish(brokerClusterKind, metadata, {
     ...brokers,
     listeners,
+    ...ipFamiliesIn(kafka.at('template', 'bootstrapService')),
     security: oidc === undefined ? security : { ...security, oidc },
     config,
     allowedNamespaces: watched.KafkaTopic && [watched.KafkaTopic],

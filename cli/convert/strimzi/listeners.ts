@@ -6,8 +6,9 @@ import { clusterLabel } from '../../../operator/api/v1alpha1/group.ts';
 import { listener as listenerSchema } from '../../../operator/api/v1alpha1/listener.ts';
 import { type ConversionResult, present } from '../result.ts';
 import { type SourceField, UnconvertibleError, type Values } from '../source-field.ts';
-import { reportCertificatesAndAddresses } from './certificates-and-addresses.ts';
+import { certificateFields, reportAddresses, reportRouteAddresses } from './certificates-and-addresses.ts';
 import { convertProvider } from './oauth.ts';
+import { convertRoute } from './routes.ts';
 import type { ConvertedSettings } from './settings.ts';
 
 export interface ListenerContext {
@@ -24,21 +25,21 @@ const types = {
   'cluster-ip': 'Internal',
   nodeport: 'NodePort',
   loadbalancer: 'LoadBalancer',
+  tlsroute: 'TLSRoute',
+  ingress: 'Ingress',
+  route: 'Route',
 };
+const routeTypes = ['TLSRoute', 'Ingress', 'Route'];
 
 const oneService = 'all brokers share one Service; see advertisedHost and advertisedPort of the listener';
 
 /** Fields of `configuration` whose loss opens nothing, with a hint if there is one. */
 const harmless: Readonly<Record<string, string | undefined>> = {
   useServiceDnsDomain: 'see spec.clusterDomain',
-  brokers: oneService,
-  perBrokerLabelsTemplate: oneService,
   createBootstrapService: oneService,
   allocateLoadBalancerNodePorts: undefined,
   publishNotReadyAddresses: undefined,
   finalizers: undefined,
-  ipFamilies: undefined,
-  ipFamilyPolicy: undefined,
 };
 
 const limits = {
@@ -117,6 +118,44 @@ function externalFields(result: ConversionResult, field: SourceField, context: L
   };
 }
 
+function routeFields(result: ConversionResult, field: SourceField, { templates }: ListenerContext): Values {
+  return { route: convertRoute(result, field, templates) };
+}
+
+/** `field` is the configuration of a listener, or the template of a Service. */
+export const ipFamiliesIn = (field: SourceField): Values => ({
+  ipFamilyPolicy: field.at('ipFamilyPolicy').text(),
+  ipFamilies: field
+    .at('ipFamilies')
+    .items()
+    .map((family) => family.requiredText()),
+});
+
+/** Reports the fields of `configuration` that this type of listener cannot have. */
+function reportOthers(result: ConversionResult, configuration: SourceField, type: string): void {
+  for (const [key, hint] of Object.entries(harmless)) result.drop(configuration.at(key), hint);
+  if (routeTypes.includes(type)) return reportRouteAddresses(result, configuration);
+  reportAddresses(result, configuration, type === 'Internal');
+  for (const key of ['brokers', 'perBrokerLabelsTemplate']) result.drop(configuration.at(key), oneService);
+  result.drop(configuration.at('bootstrap', 'labels'), 'a listener cannot set the labels of its Service');
+  if (type !== 'Internal') return;
+  for (const unused of [
+    configuration.at('bootstrap', 'annotations'),
+    configuration.at('perBrokerAnnotationsTemplate'),
+  ])
+    result.drop(unused, 'an internal listener has no Service of its own');
+  for (const key of ['ipFamilyPolicy', 'ipFamilies']) result.drop(configuration.at(key), `see spec.${key}`);
+}
+
+/** Strimzi's default for the Services of an external listener is one family, whatever the internal Services have. */
+function listenerFamilies(field: SourceField, { kafka }: ListenerContext): Values {
+  const own = present(ipFamiliesIn(field.at('configuration')));
+  const inherited = present(ipFamiliesIn(kafka.at('template', 'bootstrapService')));
+  return Object.keys(own).length === 0 && Object.keys(inherited).length > 0
+    ? { ipFamilyPolicy: 'SingleStack' }
+    : own;
+}
+
 function authenticationOf(field: SourceField): string | undefined {
   if (!field.exists) return undefined;
   const type = field.at('type').requiredText();
@@ -150,7 +189,11 @@ function convertListener(
     port: field.at('port').number(),
     tls,
     authentication: authenticationOf(field.at('authentication')),
-    ...(type !== 'Internal' && externalFields(result, field, context)),
+    ...certificateFields(result, field),
+    ...(type !== 'Internal' && {
+      ...(routeTypes.includes(type) ? routeFields : externalFields)(result, field, context),
+      ...listenerFamilies(field, context),
+    }),
     networkPolicyPeers: field
       .at('networkPolicyPeers')
       .items()
@@ -167,15 +210,7 @@ function convertListener(
       throw new UnconvertibleError(configuration.at(key), 'must be a count');
     settings[`listener.name.${name}.${setting}`] = limit;
   }
-  reportCertificatesAndAddresses(result, configuration, { isInternal: type === 'Internal', hasTls: tls });
-  for (const [key, hint] of Object.entries(harmless)) result.drop(configuration.at(key), hint);
-  result.drop(configuration.at('bootstrap', 'labels'), 'a listener cannot set the labels of its Service');
-  if (type === 'Internal')
-    for (const unused of [
-      configuration.at('bootstrap', 'annotations'),
-      configuration.at('perBrokerAnnotationsTemplate'),
-    ])
-      result.drop(unused, 'an internal listener has no Service of its own');
+  reportOthers(result, configuration, type);
   field.requireAllRead();
   const errors = schemaErrors(listenerSchema.schema, listener, 'listener');
   if (errors.length > 0) throw new UnconvertibleError(field, `would be invalid: ${errors.join('; ')}`);

@@ -12,10 +12,8 @@ const withListener = (fields: object): object => kafka({ listeners: [plain, { ..
 const brokerCertChainAndKey = { secretName: 'own', certificate: 'tls.crt', key: 'tls.key' };
 const alternativeNames = ['kafka.example.org'];
 
-test('a certificate or address that clients lose counts as left out, with advice, and its listener stays', () => {
+test('an address that clients lose counts as left out, with advice, and its listener stays', () => {
   for (const [configuration, advice] of [
-    [{ brokerCertChainAndKey }, 'issuerRef'],
-    [{ bootstrap: { alternativeNames } }, 'advertisedHost'],
     [{ bootstrap: { host: 'kafka.example.org' } }, 'advertisedHost'],
     [{ bootstrap: { loadBalancerIP: '192.0.2.1' } }, 'advertisedHost'],
     [{ bootstrap: { externalIPs: ['192.0.2.1'] } }, 'advertisedHost'],
@@ -34,9 +32,9 @@ test('a certificate or address that clients lose counts as left out, with advice
 
 test('the advice for an internal listener names its Service, because advertisedHost has no effect there', () => {
   const { text } = convert(
-    withListener({ type: 'internal', configuration: { bootstrap: { alternativeNames } } }),
+    withListener({ type: 'internal', configuration: { bootstrap: { host: 'a.example.org' } } }),
   );
-  assert.match(text, /^# LEFT OUT: .*alternativeNames: .*shop-bootstrap/m);
+  assert.match(text, /^# LEFT OUT: .*host: .*shop-bootstrap/m);
   assert.doesNotMatch(text, /advertisedHost/);
 });
 
@@ -47,13 +45,66 @@ test('a listener without TLS loses nothing with its certificate', () => {
   assert.equal(notes.length, 2);
 });
 
-test('a certificate authority of the user counts as left out, and one of Strimzi does not', () => {
-  for (const name of ['clusterCa', 'clientsCa']) {
-    const own = convert(kafka({}, { [name]: { generateCertificateAuthority: false } }));
-    assert.deepEqual(own.leftOut, [`spec.${name}`]);
-    assert.deepEqual(own.kinds, ['BrokerCluster']);
-    assert.deepEqual(convert(kafka({}, { [name]: { validityDays: 30 } })).leftOut, []);
+test('a cluster authority of the user counts as left out, and one of Strimzi does not', () => {
+  const own = convert(kafka({}, { clusterCa: { generateCertificateAuthority: false } }));
+  assert.deepEqual(own.leftOut, ['spec.clusterCa']);
+  assert.deepEqual(own.kinds, ['BrokerCluster']);
+  assert.deepEqual(convert(kafka({}, { clusterCa: { validityDays: 30 } })).leftOut, []);
+});
+
+function outsideOf(input: object): Record<string, unknown> {
+  const { spec, leftOut } = convert(input);
+  assert.deepEqual(leftOut, []);
+  return (spec['listeners'] as Record<string, unknown>[])[1]!;
+}
+
+test('the certificate, its further names and the authority for clients are carried over', () => {
+  const configuration = { brokerCertChainAndKey, bootstrap: { alternativeNames } };
+  const listeners = [plain, { ...outside, authentication: { type: 'tls' }, configuration }];
+  assert.partialDeepStrictEqual(
+    outsideOf(kafka({ listeners }, { clientsCa: { generateCertificateAuthority: false } })),
+    {
+      certificateSecretRef: { name: 'own', certificate: 'tls.crt', key: 'tls.key' },
+      alternativeNames,
+      clientCaSecretRef: { name: 'shop-clients-ca-cert' },
+    },
+  );
+  assert.equal(outsideOf(kafka({ listeners }))['clientCaSecretRef'], undefined);
+});
+
+test('IP families are carried over, and those of the internal Services do not reach a load balancer', () => {
+  const families = { ipFamilyPolicy: 'RequireDualStack', ipFamilies: ['IPv6', 'IPv4'] };
+  assert.partialDeepStrictEqual(outsideOf(withListener({ configuration: families })), families);
+  const inside = kafka({ listeners: [plain, outside], template: { bootstrapService: families } });
+  assert.partialDeepStrictEqual(convert(inside).spec, families);
+  assert.equal(outsideOf(inside)['ipFamilyPolicy'], 'SingleStack');
+});
+
+test('routes keep their hosts, if those of the brokers differ only by the id', () => {
+  const bootstrap = { host: 'k.example.org', labels: { router: 'private' } };
+  const hostTemplate = 'k0-{nodeId}.example.org';
+  const brokers = [0, 1].map((broker) => ({ broker, host: `k0-${broker}.example.org` }));
+  for (const [type, fields, expected] of [
+    ['route', { hostTemplate, advertisedHostTemplate: hostTemplate }, {}],
+    ['ingress', { brokers, class: 'nginx' }, { className: 'nginx' }],
+    [
+      'tlsroute',
+      { hostTemplate, parentRefs: [{ kind: 'Gateway', name: 'a' }] },
+      { parentRef: { name: 'a' } },
+    ],
+  ] as const) {
+    const { route } = outsideOf(withListener({ type, configuration: { bootstrap, ...fields } }));
+    assert.deepEqual(route, { ...bootstrap, brokerHost: 'k0-{id}.example.org', ...expected });
   }
+  for (const fields of [
+    { brokers: [...brokers, { broker: 2, host: 'other-2.example.org' }] },
+    { hostTemplate, perBrokerLabelsTemplate: { router: 'public' } },
+    { hostTemplate, advertisedPortTemplate: '8443' },
+  ])
+    assert.equal(
+      convert(withListener({ type: 'route', configuration: { bootstrap, ...fields } })).leftOut.length,
+      1,
+    );
 });
 
 test('a cluster is left out if its brokers would have the pod and claim names of a pool of Strimzi', () => {

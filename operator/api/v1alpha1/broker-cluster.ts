@@ -41,7 +41,15 @@ import { type UserNamespace, userNamespaces } from './user.ts';
 import { type WorkStatus, workStatus } from './work.ts';
 import { type Condition, conditions, type WaitStatus, waitStatus } from './conditions.ts';
 import { type ConsoleSpec, consoleSpec, type ConsoleStatus, consoleStatus } from './console.ts';
-import { listener, type ListenerSpec, type ListenerStatus, listenerStatus } from './listener.ts';
+import {
+  ipFamilyFields,
+  ipFamilyRule,
+  type IpFamilySpec,
+  listener,
+  type ListenerSpec,
+  type ListenerStatus,
+  listenerStatus,
+} from './listener.ts';
 import { oidcRules } from './oidc.ts';
 import {
   schemaRegistryRules,
@@ -63,7 +71,7 @@ export interface StorageSpec {
   readonly deletionPolicy: DeletionPolicy;
 }
 
-export interface BrokerClusterSpec {
+export interface BrokerClusterSpec extends IpFamilySpec {
   readonly replicas: number;
   readonly remove?: readonly number[];
   readonly voters?: number;
@@ -338,6 +346,10 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
           rule: 'self.all(l, self.filter(m, m.port == l.port).size() == 1)',
           message: 'two listeners have the same port',
         },
+        {
+          rule: 'self.all(l, !has(l.route) || self.exists_one(m, has(m.route) && (m.route.host == l.route.host || m.route.brokerHost == l.route.brokerHost)))',
+          message: 'two listeners have the same route.host or route.brokerHost',
+        },
         { rule: 'self.all(l, l.port != 9644)', message: 'port 9644 is that of the admin endpoint' },
         {
           rule: 'self.all(l, l.port != 9642 && l.port != 9643)',
@@ -353,6 +365,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$',
       }),
     ),
+    ...ipFamilyFields('the Services of the brokers and the console'),
     security: optional(securitySpec),
     schemaRegistry: optional(schemaRegistrySpec),
     console: optional(consoleSpec),
@@ -382,6 +395,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
       },
       ...schemaRegistryRules,
       ...oidcRules,
+      ipFamilyRule,
     ],
   },
 );

@@ -31,6 +31,23 @@ export const localClusterRef: Field<LocalClusterRef> = fields<LocalClusterRef>(
   { description: 'The BrokerCluster, in the same namespace.', atomic: true },
 );
 
+export interface GatewayRef {
+  readonly name: string;
+  readonly namespace?: string;
+  readonly sectionName?: string;
+}
+
+const name = (description: string): Field<string> => text({ description, minLength: 1 });
+
+export const gatewayRef: Field<GatewayRef> = fields<GatewayRef>(
+  {
+    name: name('Its metadata.name.'),
+    namespace: optional(name('Its namespace. If omitted, that of the cluster.')),
+    sectionName: optional(name('One of its listeners. If omitted, all that fit the host.')),
+  },
+  { description: 'The Gateway.', atomic: true },
+);
+
 export const paused: Field<boolean> = flag({
   description: 'True stops all changes by the operator until it is false again. The status is still updated.',
   default: false,

@@ -15,6 +15,7 @@ import {
   word,
 } from '../schema.ts';
 import { type ResourcesSpec, templateFor, type TemplateSpec } from './broker-spec.ts';
+import { type GatewayRef, gatewayRef } from './common.ts';
 import { type ConsoleOidc, consoleOidc } from './oidc.ts';
 
 export interface ConsoleIngress {
@@ -22,12 +23,6 @@ export interface ConsoleIngress {
   readonly className?: string;
   readonly tlsSecretName?: string;
   readonly annotations?: StringMap;
-}
-
-export interface GatewayRef {
-  readonly name: string;
-  readonly namespace?: string;
-  readonly sectionName?: string;
 }
 
 export interface ConsoleRoute {
@@ -93,14 +88,7 @@ const ingress = fields<ConsoleIngress>(
 const httpRoute = fields<ConsoleRoute>(
   {
     host: publicHost,
-    parentRef: fields<GatewayRef>(
-      {
-        name: name('Its metadata.name.'),
-        namespace: optional(name('Its namespace. If omitted, that of the cluster.')),
-        sectionName: optional(name('One of its listeners. If omitted, all that fit the host.')),
-      },
-      { description: 'The Gateway.', atomic: true },
-    ),
+    parentRef: gatewayRef,
     scheme: word(['https', 'http'], {
       description: 'The protocol between browsers and the Gateway.',
       default: 'https',

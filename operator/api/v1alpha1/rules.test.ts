@@ -16,6 +16,7 @@ import {
   topicKind,
   userKind,
 } from './kinds.ts';
+import { invalidListeners } from '../../../test/support/kubernetes/listener-specs.ts';
 import { named, refuses, seen, takes, untestedRules } from '../../../test/support/kubernetes/rule-checks.ts';
 import { invalidSignOns, validSignOn } from '../../../test/support/kubernetes/sign-on-specs.ts';
 
@@ -49,9 +50,10 @@ test('BrokerCluster: a bucket has one source of credentials, and a restore or a 
   refuses(brokerClusterKind, [clone], '', message);
 });
 
-test('BrokerCluster: the provider, its listeners, its groups and the console must fit each other', () => {
+test('BrokerCluster: listeners, routes, the provider, its groups and the console must fit each other', () => {
   takes(brokerClusterKind, validSignOn);
   for (const [spec, at, message] of invalidSignOns) refuses(brokerClusterKind, [spec], at, message);
+  for (const [spec, at, message] of invalidListeners) refuses(brokerClusterKind, [spec], at, message);
 });
 
 test('BrokerCluster: rejects a console whose fields contradict each other', () => {

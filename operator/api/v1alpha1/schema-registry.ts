@@ -1,6 +1,6 @@
 /** The schema registry of a BrokerCluster, which runs in its brokers. */
 import { type CelRule, type Field, fields, int32, optional, text, word } from '../schema.ts';
-import { type Authentication, authentications } from './listener.ts';
+import { type Authentication, authentications, ownTrust } from './listener.ts';
 
 export interface SchemaRegistrySpec {
   readonly port: number;
@@ -9,6 +9,7 @@ export interface SchemaRegistrySpec {
 
 export interface SchemaRegistryStatus {
   readonly url: string;
+  readonly trustedCertificates?: string;
   readonly authentication?: Authentication;
 }
 
@@ -56,6 +57,7 @@ export const schemaRegistryStatus: Field<SchemaRegistryStatus> = fields<SchemaRe
       description: 'The value of schema.registry.url for clients in this Kubernetes cluster.',
       maxLength: 512,
     }),
+    trustedCertificates: optional(ownTrust),
     authentication: optional(
       word(authentications, {
         description:

@@ -32,6 +32,8 @@ export interface ConsoleParts {
   readonly defaults: ClusterDefaults;
   /** The versions of the Secrets for single sign-on. */
   readonly secretVersions?: readonly string[];
+  /** True: the console listens on both IP families. That would fail on a kernel without IPv6. */
+  readonly usesIpv6?: boolean;
 }
 
 export const consolePort = 8080;
@@ -103,7 +105,7 @@ function variablesOf(parts: ConsoleParts): readonly JsonObject[] {
     CAUDAL_BOOTSTRAP_SERVERS: addressOf({ host: bootstrap, port: listener.port }),
     CAUDAL_CONSOLE_COMMAND_CONFIG: `${configFolder}/client.properties`,
     CAUDAL_CONSOLE_CLUSTER_NAME: wanted.clusterName ?? `${namespace}/${name}`,
-    CAUDAL_CONSOLE_LISTEN: `0.0.0.0:${consolePort}`,
+    CAUDAL_CONSOLE_LISTEN: addressOf({ host: parts.usesIpv6 === true ? '::' : '0.0.0.0', port: consolePort }),
     CAUDAL_CONSOLE_ALLOWED_HOSTS: [...hosts, ...(wanted.allowedHosts ?? [])].join(),
     CAUDAL_CONSOLE_TRUSTED_PROXIES: wanted.trustedProxies?.join(),
     CAUDAL_CONSOLE_PATH_PREFIX: wanted.pathPrefix,

@@ -3,6 +3,7 @@ import type { JsonObject, StringMap } from '../../api/schema.ts';
 import type { KubeObject, ResourceType } from '../../runtime/kubernetes.ts';
 import { httpRoutes, ingresses, networkPolicies, services } from '../../runtime/resources.ts';
 import * as names from '../objects/names.ts';
+import { ipFamiliesOf } from '../objects/services.ts';
 import { type ConsoleParts, consolePort } from './deployment.ts';
 
 function objectOf(
@@ -22,6 +23,7 @@ function objectOf(
 export const consoleService = (parts: ConsoleParts): KubeObject =>
   objectOf(services, parts, {
     type: 'ClusterIP',
+    ...ipFamiliesOf(parts.cluster),
     selector: names.consoleSelector(parts.cluster.metadata.name),
     ports: [{ name: 'http', port: consolePort, targetPort: consolePort, protocol: 'TCP' }],
   });

@@ -34,10 +34,11 @@ import {
 } from '../../runtime/resources.ts';
 import type { Stores } from '../../runtime/store.ts';
 import type { Applier } from '../applying.ts';
+import { type KeptSecrets, ownTrustOf } from '../facts.ts';
 import type { ClusterDefaults } from '../objects/desired.ts';
 import { fingerprintOf } from '../objects/fingerprint.ts';
 import * as names from '../objects/names.ts';
-import type { Pod } from '../objects/objects.ts';
+import type { Pod, Service } from '../objects/objects.ts';
 import { hasLabels, isForeign, isOfConsole, isOwned, kindAndName } from '../ownership.ts';
 import { withFingerprint } from '../plan/drift.ts';
 import { consoleCondition, noListener, notReady } from './condition.ts';
@@ -95,12 +96,7 @@ export class ConsoleKeeper {
     this.#conflicts = new ConflictBackoff(deps.clock);
   }
 
-  /** `trusted` has the authorities of the listeners, and is undefined while they are unknown. */
-  async keep(
-    cluster: BrokerCluster,
-    trusted: string | undefined,
-    signal: AbortSignal,
-  ): Promise<ConsoleState> {
+  async keep(cluster: BrokerCluster, kept: KeptSecrets, signal: AbortSignal): Promise<ConsoleState> {
     const { spec, status } = cluster;
     this.#keepOnlySecrets(keyOf(cluster), signOnSecretNames(cluster));
     const before = conditionOf(status?.conditions, 'ConsoleReady');
@@ -110,6 +106,9 @@ export class ConsoleKeeper {
     if (spec.paused)
       return { condition: before && { ...before, type: 'ConsoleReady' }, addresses: status?.console };
     const listener = consoleListener(cluster);
+    const trusted =
+      ownTrustOf(cluster, kept, listener).trustedCertificates ??
+      (kept.trust ?? status?.security)?.trustedCertificates;
     const parts = spec.console &&
       listener && { cluster, wanted: spec.console, listener, trusted: trusted ?? '', defaults: this.#deps };
     const addresses = parts && consoleAddresses(parts);
@@ -161,8 +160,15 @@ export class ConsoleKeeper {
         `Single sign-on needs the Secret ${name} with the key ${key}. Create it`,
       );
     }
-    const parts = { ...given, secretVersions: found.versions };
+    const parts = { ...given, secretVersions: found.versions, usesIpv6: this.#usesIpv6(given.cluster) };
     return (await this.#applyAll(parts, signal)) ?? this.#condition(parts);
+  }
+
+  /** Kubernetes completes the families of a Service. So this also finds IPv6 where the spec names no family. */
+  #usesIpv6(cluster: BrokerCluster): boolean {
+    const key = { ...keyOf(cluster), name: names.bootstrapName(cluster.metadata.name) };
+    const { ipFamilies = [] } = this.#deps.stores.of<Service>(services).get(key)?.spec ?? cluster.spec;
+    return ipFamilies.includes('IPv6');
   }
 
   async #find(type: ResourceType, key: ObjectKey, ageMsMax = routeAgeMs): Promise<KubeObject | undefined> {

@@ -3,6 +3,7 @@
  * so it can move between nodes.
  *
  * Clients outside reach all brokers through one Service for each listener. It has a port for each broker, and one port for any of them.
+ * With routes, each broker has a host name instead.
  *
  * The address of a load balancer is known later and then changes the template, which costs one restart. Changing it in the running
  * broker instead would not be safe: a dynamic setting outlives the pod and overrides its environment. After a move to another node,
@@ -11,11 +12,12 @@
 import { addressOf } from '../../../common/port/network.ts';
 import type { ListenerSpec, ListenerStatus } from '../../api/v1alpha1/listener.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
-import { type ClusterFacts, type Member, serves } from '../facts.ts';
+import { type ClusterFacts, type Member, ownTrustOf, serves } from '../facts.ts';
 import * as names from './names.ts';
 import { nodeAddressOf, nodeAddressReference } from './node-addresses.ts';
 import type { Service, ServicePort } from './objects.ts';
-import { externalListeners } from './services.ts';
+import { portListeners } from './services.ts';
+import { brokerHostOf } from '../routes/route-objects.ts';
 import { protocolOf } from '../security/security-settings.ts';
 import { listenerName } from '../settings/settings.ts';
 
@@ -65,6 +67,8 @@ export function advertisedListeners(
   const { name, namespace = '' } = cluster.metadata;
   const host = names.podHost(name, '$(POD_NAME)', namespace);
   const advertised = cluster.spec.listeners.flatMap((listener) => {
+    const { route } = listener;
+    if (route !== undefined) return [`${listenerName(listener)}://${brokerHostOf(route, id)}:${route.port}`];
     const service = serviceOf(cluster, listener, services);
     const address =
       listener.type === 'Internal'
@@ -98,7 +102,7 @@ export function peersOf(cluster: BrokerCluster, members: readonly Member[]): str
  * would advertise the port that leads to any broker, and would have to restart.
  */
 export const hasPorts = (cluster: BrokerCluster, { services, members }: ClusterFacts): boolean =>
-  externalListeners(cluster).every((listener) => {
+  portListeners(cluster).every((listener) => {
     const service = serviceOf(cluster, listener, services);
     // Brokers do not wait for a load balancer that Kubernetes may reject.
     if (service === undefined) return listener.type === 'LoadBalancer';
@@ -116,6 +120,7 @@ function bootstrapServers(cluster: BrokerCluster, listener: ListenerSpec, facts:
     const host = names.withDomain(cluster, `${names.bootstrapName(name)}.${namespace}.svc`);
     return exists ? addressOf({ host, port: listener.port }) : '';
   }
+  if (listener.route !== undefined) return addressOf(listener.route);
   const service = serviceOf(cluster, listener, facts.services);
   const [port] = service?.spec.ports ?? [];
   const known = facts.brokers
@@ -132,4 +137,5 @@ export const listenerStatuses = (cluster: BrokerCluster, facts: ClusterFacts): L
     bootstrapServers: bootstrapServers(cluster, listener, facts),
     ...(protocolOf(listener) === 'PLAINTEXT' ? {} : { securityProtocol: protocolOf(listener) }),
     ...(listener.authentication === undefined ? {} : { authentication: listener.authentication }),
+    ...ownTrustOf(cluster, facts.secrets, listener),
   }));

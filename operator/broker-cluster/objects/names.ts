@@ -112,6 +112,8 @@ export const storageClassAnnotation = 'caudal.dev/storage-class';
 export const sizeRequestAnnotation = 'caudal.dev/size-request';
 /** On the claims of a cluster whose brokers have a memory limit by default (default-limit.ts). */
 export const defaultLimitAnnotation = 'caudal.dev/default-memory-limit';
+/** Annotation of Services: the kind of the route with the same name. */
+export const routeKindAnnotation = 'caudal.dev/route-kind';
 /** Annotation of all applied objects: fingerprint of the wanted object. */
 export const appliedAnnotation = 'caudal.dev/applied';
 
@@ -154,6 +156,8 @@ export const headlessName = (cluster: string): string => `${cluster}-brokers`;
 export const bootstrapName = (cluster: string): string => `${cluster}-bootstrap`;
 export const consoleName = (cluster: string): string => `${cluster}-console`;
 export const listenerServiceName = (cluster: string, listener: string): string => `${cluster}-${listener}`;
+/** The files of one listener in the Secret with the certificates begin with this name (own-certificates.ts). */
+export const listenerFile = (listener: string): string => `listener-${listener}`;
 export const settingsName = (cluster: string, fingerprint: string): string =>
   `${cluster}-settings-${fingerprint}`;
 /** The ConfigMap with the authorities that clients must trust. */

@@ -32,6 +32,8 @@ export interface Service extends KubeObject {
   readonly spec: {
     readonly type?: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
     readonly clusterIP?: string;
+    readonly ipFamilyPolicy?: string;
+    readonly ipFamilies?: readonly string[];
     readonly publishNotReadyAddresses?: boolean;
     readonly externalTrafficPolicy?: string;
     readonly loadBalancerClass?: string;

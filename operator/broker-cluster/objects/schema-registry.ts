@@ -6,6 +6,7 @@ import { addressOf } from '../../../common/port/network.ts';
 import type { ListenerSpec } from '../../api/v1alpha1/listener.ts';
 import type { SchemaRegistryStatus } from '../../api/v1alpha1/schema-registry.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
+import { type KeptSecrets, ownTrustOf } from '../facts.ts';
 import * as names from './names.ts';
 
 /** The name of the port, in pods and in the bootstrap Service. No listener has a hyphen in its name. */
@@ -50,9 +51,18 @@ export function registryPorts(cluster: BrokerCluster): readonly Pick<ListenerSpe
   return registry === undefined ? [] : [{ name: registryPortName, port: registry.port }];
 }
 
-export function registryStatus(cluster: BrokerCluster): { readonly schemaRegistry?: SchemaRegistryStatus } {
+export function registryStatus(
+  cluster: BrokerCluster,
+  secrets: KeptSecrets,
+): { readonly schemaRegistry?: SchemaRegistryStatus } {
   const registry = registryOf(cluster);
   if (registry === undefined) return {};
   const { authentication } = registry.listener;
-  return { schemaRegistry: { url: registry.url, ...(authentication && { authentication }) } };
+  return {
+    schemaRegistry: {
+      url: registry.url,
+      ...(authentication && { authentication }),
+      ...ownTrustOf(cluster, secrets, registry.listener),
+    },
+  };
 }

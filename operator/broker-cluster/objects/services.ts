@@ -4,10 +4,12 @@
  * - The bootstrap Service is for clients inside the Kubernetes cluster. It also has the port of the schema registry.
  * - Each external listener has its own Service. Its first port leads to any broker. If there are several brokers, each one has a further
  *   port, whose target is a named port that only this broker has. So one address serves all brokers.
+ * - A listener with routes has a Service for each route instead, because not every proxy can use such ports.
  */
-import type { ListenerSpec } from '../../api/v1alpha1/listener.ts';
+import type { IpFamilySpec, ListenerSpec } from '../../api/v1alpha1/listener.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
 import type { Member } from '../facts.ts';
+import { type RouteTarget, routeTargets } from '../routes/route-objects.ts';
 import * as names from './names.ts';
 import type { Service, ServicePort } from './objects.ts';
 import { registryPorts } from './schema-registry.ts';
@@ -22,8 +24,16 @@ const portOf = ({ name, port }: Pick<ListenerSpec, 'name' | 'port'>): ServicePor
 const internal = ({ spec }: BrokerCluster): readonly ListenerSpec[] =>
   spec.listeners.filter(({ type }) => type === 'Internal');
 
-export const externalListeners = ({ spec }: BrokerCluster): readonly ListenerSpec[] =>
-  spec.listeners.filter(({ type }) => type !== 'Internal');
+/** The external listeners whose brokers differ by their ports. */
+export const portListeners = ({ spec }: BrokerCluster): readonly ListenerSpec[] =>
+  spec.listeners.filter(({ type }) => type === 'NodePort' || type === 'LoadBalancer');
+
+/** The two fields depend on each other. So a listener that has one of them takes neither from the cluster. */
+export function ipFamiliesOf({ spec }: BrokerCluster, listener: IpFamilySpec = {}): IpFamilySpec {
+  const { ipFamilyPolicy, ipFamilies } =
+    (listener.ipFamilyPolicy ?? listener.ipFamilies) === undefined ? spec : listener;
+  return { ...(ipFamilyPolicy && { ipFamilyPolicy }), ...(ipFamilies && { ipFamilies }) };
+}
 
 export function headlessService(cluster: BrokerCluster): Service {
   const { name } = cluster.metadata;
@@ -34,6 +44,7 @@ export function headlessService(cluster: BrokerCluster): Service {
     spec: {
       type: 'ClusterIP',
       clusterIP: 'None',
+      ...ipFamiliesOf(cluster),
       publishNotReadyAddresses: true,
       selector: names.selectorLabels(name),
       ports: [
@@ -53,6 +64,7 @@ export function bootstrapService(cluster: BrokerCluster): Service {
     metadata: names.metadataFor(cluster, names.bootstrapName(name)),
     spec: {
       type: 'ClusterIP',
+      ...ipFamiliesOf(cluster),
       selector: names.selectorLabels(name),
       ports: [...internal(cluster), ...registryPorts(cluster)].map(portOf),
     },
@@ -82,6 +94,7 @@ function listenerService(
     metadata: annotations === undefined ? metadata : { ...metadata, annotations },
     spec: {
       type: listener.type === 'NodePort' ? 'NodePort' : 'LoadBalancer',
+      ...ipFamiliesOf(cluster, listener),
       ...(externalTrafficPolicy === undefined ? {} : { externalTrafficPolicy }),
       ...(loadBalancerClass === undefined ? {} : { loadBalancerClass }),
       ...(loadBalancerSourceRanges === undefined ? {} : { loadBalancerSourceRanges }),
@@ -96,5 +109,25 @@ function listenerService(
   };
 }
 
-export const listenerServices = (cluster: BrokerCluster, members: readonly Member[]): readonly Service[] =>
-  externalListeners(cluster).map((listener) => listenerService(cluster, listener, members));
+function routeService(cluster: BrokerCluster, { listener, name, id }: RouteTarget): Service {
+  const annotations = { ...listener.annotations, [names.routeKindAnnotation]: listener.type };
+  const selector = names.selectorLabels(cluster.metadata.name);
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { ...names.metadataFor(cluster, name), annotations },
+    spec: {
+      type: 'ClusterIP',
+      ...ipFamiliesOf(cluster, listener),
+      ...(id === undefined
+        ? { selector }
+        : { selector: { ...selector, [names.brokerLabel]: String(id) }, publishNotReadyAddresses: true }),
+      ports: [portOf(listener)],
+    },
+  };
+}
+
+export const listenerServices = (cluster: BrokerCluster, members: readonly Member[]): readonly Service[] => [
+  ...portListeners(cluster).map((listener) => listenerService(cluster, listener, members)),
+  ...routeTargets(cluster, members).map((target) => routeService(cluster, target)),
+];

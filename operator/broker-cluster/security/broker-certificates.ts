@@ -23,8 +23,9 @@ import type { TlsIdentity } from '../broker-admin.ts';
 import type { ClusterFacts } from '../facts.ts';
 import * as names from '../objects/names.ts';
 import { nodeAddressOf } from '../objects/node-addresses.ts';
+import { brokerHostOf } from '../routes/route-objects.ts';
 
-type Places = Pick<ClusterFacts, 'services' | 'brokers' | 'nodes'>;
+export type Places = Pick<ClusterFacts, 'services' | 'brokers' | 'nodes' | 'members'>;
 
 /**
  * Up to this size of the Kubernetes cluster, the certificate for a NodePort has the addresses of all nodes. Beyond it, a broker that
@@ -40,16 +41,17 @@ function podNames({ metadata: { name, namespace = '' } }: BrokerCluster): readon
 function namesOfListener(
   cluster: BrokerCluster,
   listener: ListenerSpec,
-  { services, brokers, nodes }: Places,
+  { services, brokers, nodes, members }: Places,
 ): readonly string[] {
   const { name, namespace = '' } = cluster.metadata;
-  const { type, advertisedHost, nodeAddressType = 'InternalIP' } = listener;
+  const { type, route, advertisedHost, nodeAddressType = 'InternalIP' } = listener;
   if (type === 'Internal') {
     const endings = ['', `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.cluster.local`];
     const hosts = [...endings.map((ending) => names.bootstrapName(name) + ending), ...podNames(cluster)];
     const full = hosts.filter((host) => host.endsWith('.svc')).map((host) => names.withDomain(cluster, host));
     return [...hosts, ...full];
   }
+  if (route !== undefined) return [route.host, ...members.map(({ id }) => brokerHostOf(route, id))];
   if (advertisedHost !== undefined) return [advertisedHost];
   if (type === 'LoadBalancer') {
     const ingress = serviceOf(cluster, listener, services)?.status?.loadBalancer?.ingress ?? [];
@@ -68,10 +70,29 @@ export const listenerNames = (cluster: BrokerCluster, places: Places): readonly 
   [
     ...new Set(
       cluster.spec.listeners.flatMap((listener) =>
-        listener.tls === true ? namesOfListener(cluster, listener, places) : [],
+        listener.tls === true
+          ? [...namesOfListener(cluster, listener, places), ...(listener.alternativeNames ?? [])]
+          : [],
       ),
     ),
   ].toSorted();
+
+/** Returns the names that clients of a listener are given now. A certificate of the user needs only these. */
+export function requiredNames(
+  cluster: BrokerCluster,
+  listener: ListenerSpec,
+  places: Places,
+): readonly string[] {
+  const { name, namespace = '' } = cluster.metadata;
+  const { type, alternativeNames = [] } = listener;
+  if (type !== 'Internal')
+    return [...namesOfListener(cluster, listener, { ...places, nodes: new Map() }), ...alternativeNames];
+  const hosts = [
+    `${names.bootstrapName(name)}.${namespace}.svc`,
+    ...places.members.map((member) => names.podHost(name, names.podName(member.name), namespace)),
+  ];
+  return [...hosts.map((host) => names.withDomain(cluster, host)), ...alternativeNames];
+}
 
 export interface CertificateSources {
   readonly cluster: BrokerCluster;

@@ -34,6 +34,7 @@ import { wantedAuthorities } from './authority-replacement.ts';
 import type { BrokerAdmin, TlsIdentity } from '../broker-admin.ts';
 import { certificateFiles, listenerNames, trustedIn } from './broker-certificates.ts';
 import { type Certificate, certificateFor, type Issued, issuedIn } from './cert-manager.ts';
+import { listenerFilesIn, ownCertificates } from './own-certificates.ts';
 import { nameTaken, objectsRefused } from '../status/cluster-summary.ts';
 import { differs, withFingerprint } from '../plan/drift.ts';
 import { addressOf } from '../fact-gathering.ts';
@@ -123,10 +124,23 @@ class SecretKeeper {
       listenerNames: hosts,
       issued: issued?.identity,
     };
-    const files = await certificateFiles(this.#deps, sources);
+    const common = await certificateFiles(this.#deps, sources);
+    const own = await ownCertificates(this.#deps, {
+      cluster,
+      places: this.#facts,
+      present: sources.present,
+      common,
+    });
+    // Until the cluster is ready, a broker may start with former settings, and then needs their files.
+    const former = this.#ageMsMax === steadyAgeMs ? {} : listenerFilesIn(sources.present);
+    const files = { ...former, ...common, ...own.files };
     const annotations = issued === undefined ? {} : { [issuerAnnotation]: 'true' };
     if (await this.#writeSecret(stored, key, files, annotations)) await this.#refreshMounts();
-    return { trust: trustOf(authorities, files), problem: issued?.problem };
+    return {
+      trust: trustOf(authorities, files),
+      ownTrust: own.trust,
+      problem: own.problem ?? issued?.problem,
+    };
   }
 
   /** Returns undefined if the cluster needs nothing from cert-manager. Its problems do not stop the other work on the cluster. */

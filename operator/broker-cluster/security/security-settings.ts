@@ -36,6 +36,20 @@ const tlsSettings = (owner: string, trusted?: string): Entries => [
 const ofListener = (listener: string, entries: Entries): Entries =>
   entries.map(([name, value]) => [`listener.name.${listener.toLowerCase()}.${name}`, value]);
 
+/** Matches each subject except those of brokers and the operator. They are super users, and any authority could sign their names. */
+const unreservedSubjects = `RULE:^(?!.*,O=${names.organization.replaceAll('.', '[.]')}$)(.+)$/$1/`;
+
+function clientTlsSettings(listener: ListenerSpec): Entries {
+  const { name, authentication, certificateSecretRef, clientCaSecretRef } = listener;
+  const owner = certificateSecretRef === undefined ? 'listeners' : names.listenerFile(name);
+  if (clientCaSecretRef === undefined)
+    return tlsSettings(owner, authentication === 'tls' ? 'clients-ca' : undefined);
+  return [
+    ...tlsSettings(owner, `${names.listenerFile(name)}-clients`),
+    ['ssl.principal.mapping.rules', unreservedSubjects],
+  ];
+}
+
 function clientSettings(listener: ListenerSpec, oidc: OidcSpec | undefined): Entries {
   const { name, tls, authentication } = listener;
   const mechanisms = [
@@ -43,7 +57,7 @@ function clientSettings(listener: ListenerSpec, oidc: OidcSpec | undefined): Ent
     ...(takesTokens(listener) ? ['OAUTHBEARER'] : []),
   ];
   return ofListener(name, [
-    ...(tls === true ? tlsSettings('listeners', authentication === 'tls' ? 'clients-ca' : undefined) : []),
+    ...(tls === true ? clientTlsSettings(listener) : []),
     ...(mechanisms.length === 0 ? [] : ([['sasl.enabled.mechanisms', mechanisms.join()]] as const)),
     ...(oidc !== undefined && takesTokens(listener) ? tokenSettings(oidc) : []),
   ]);

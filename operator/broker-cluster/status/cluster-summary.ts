@@ -421,6 +421,7 @@ function foundSummary(input: SummaryInput): Summary | undefined {
     securitySummary(input) ??
     facts.secrets.problem ??
     healthSummary(input) ??
+    facts.routeProblem ??
     replicationSummary(input) ??
     growthSummary(facts)
   );

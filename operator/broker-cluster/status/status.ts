@@ -197,7 +197,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     brokers,
     listeners: listenerStatuses(cluster, facts),
     ...securityOf(input),
-    ...registryStatus(cluster),
+    ...registryStatus(cluster, facts.secrets),
     ...(input.consoleState.addresses && { console: input.consoleState.addresses }),
     ...timed,
   };

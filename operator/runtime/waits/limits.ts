@@ -45,7 +45,8 @@ export type WaitReason =
   | 'WaitingForAddress'
   | 'WaitingForCertificate'
   | 'WaitingForOwner'
-  | 'WaitingForReference';
+  | 'WaitingForReference'
+  | 'WaitingForRoute';
 
 const checkCluster = 'Run kubectl describe brokercluster, and follow its conditions.';
 const checkOperator = 'The log of the operator has the request that fails.';
@@ -84,6 +85,10 @@ const limits: Readonly<Record<WaitReason, readonly [number, string]>> = {
   WaitingForAddress: [
     15,
     'Install a controller that gives it an address, or choose another type of listener.',
+  ],
+  WaitingForRoute: [
+    5,
+    'Check that the proxy runs and reads this namespace, and that route.parentRef of a TLSRoute names its Gateway.',
   ],
   WaitingForCertificate: [15, 'Repair the issuer of the certificate: kubectl describe certificate.'],
   // BrokerBackup

@@ -17,6 +17,8 @@ const skip = (await skipWithoutApiServer()) || (await skipWithoutBrokerProcesses
 const indirectRight = 'caudal: update brokerclusters/finalizers.caudal.dev';
 /** The same plugin checks these when an object gets another owner. */
 const adoptionRights = ['caudal: delete poddisruptionbudgets.policy', 'caudal: delete serviceaccounts'];
+/** Only the API server of OpenShift checks this one. */
+const hostRight = 'caudal: create routes/custom-host.route.openshift.io';
 
 describe('the chart is installed, used and uninstalled', { skip, timeout: 300_000 }, () => {
   let results: ScenarioResults;
@@ -47,7 +49,7 @@ describe('the chart is installed, used and uninstalled', { skip, timeout: 300_00
   });
 
   test('no request was forbidden', () => {
-    assert.deepEqual(forbidden(results.requests), []);
+    assert.deepEqual(forbidden(results.requests), [hostRight]);
   });
 
   test('each right of each account is used', () => {
@@ -64,6 +66,7 @@ describe('the chart is installed, used and uninstalled', { skip, timeout: 300_00
     assert.deepEqual(
       unused,
       [
+        hostRight,
         'caudal: list deployments',
         'caudal: list pods.apps',
         ...adoptionRights,

@@ -26,6 +26,7 @@ import { missingClass, NodeStandIn } from '../operator/node-stand-in.ts';
 import { valuesPath } from './chart.ts';
 import { Installation, type InstallationOptions } from './installation.ts';
 import type { Grant, Rule } from './rights.ts';
+import { routeLife } from './route-life.ts';
 
 /** The results of the scenario. */
 export interface ScenarioResults {
@@ -443,6 +444,7 @@ async function runScenario(
         await timed('volume', scenario.misplacedVolume(installation));
         await timed('certificate', scenario.certificateLife(installation));
         await timed('console', scenario.consoleLife(installation));
+        await timed('routes', routeLife(installation));
         await timed('pool', scenario.poolWithoutCluster(installation));
         await timed('topics', scenario.topicLife(installation));
         await timed('user', scenario.vanishingUser(installation));

@@ -8,6 +8,7 @@ import { apiVersion } from '../../../operator/api/v1alpha1/group.ts';
 import { kinds } from '../../../operator/api/v1alpha1/kinds.ts';
 import { smallestOf } from '../../sim/operator/any-status.ts';
 import { type ApiServer, apiServer } from '../../support/kubernetes/api-server.ts';
+import { invalidListeners } from '../../support/kubernetes/listener-specs.ts';
 import { skipWithoutApiServer } from '../../support/kubernetes/packages.ts';
 import { invalidSignOns, validSignOn } from '../../support/kubernetes/sign-on-specs.ts';
 import { kubectl } from '../../support/kubernetes/tools.ts';
@@ -91,6 +92,15 @@ test('single sign-on with the most groups and rules is accepted, and each mistak
       create(spec),
       (error: Error) => error.message.includes(`spec${path}: `) && error.message.includes(message),
     );
+});
+
+test('each mistake in routes, certificates and IP families gets its message', { skip }, async () => {
+  const clusters = invalidListeners.map(([spec], at) =>
+    resource('BrokerCluster', { metadata: { name: `listener-${at}` }, spec }),
+  );
+  await assert.rejects(run('create --dry-run=server -f -', ...clusters), (error: Error) =>
+    invalidListeners.every(([, , message]) => error.message.includes(message)),
+  );
 });
 
 test('a fraction or a boolean without quotes in a config gets one line that names its key', {

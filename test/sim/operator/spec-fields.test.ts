@@ -74,6 +74,8 @@ const full: BrokerClusterSpec = {
   },
   zones: ['zone-0', 'zone-1'],
   clusterDomain: 'cluster.local',
+  ipFamilyPolicy: 'SingleStack',
+  ipFamilies: ['IPv4'],
   replaceLostAfterSeconds: 60,
   podDisruptionBudget: true,
   resources: { requests: { cpu: '500m' }, limits: { memory: '1Gi' } },
@@ -191,6 +193,35 @@ test(titleOf(brokerClusterKind), async () => {
     const access = resources.map(
       (resource) => ({ ...resource, operations: ['Describe'], effect: 'Allow', host: '*' }) as const,
     );
+    const route = {
+      host: 'a.example.org',
+      brokerHost: '{id}.example.org',
+      port: 443,
+      labels: { a: 'b' },
+      annotations: { c: 'd' },
+    };
+    const routed = {
+      name: 'routed',
+      port: 9094,
+      tls: true,
+      authentication: 'tls',
+      ipFamilyPolicy: 'SingleStack',
+      ipFamilies: ['IPv6'],
+      alternativeNames: ['b.example.org'],
+      clientCaSecretRef: secret,
+      certificateSecretRef: {
+        name: 'orders-broker-certificates',
+        certificate: 'broker.crt',
+        key: 'broker.key',
+      },
+    } as const;
+    for (const listener of [
+      { ...routed, type: 'Ingress', route: { ...route, className: 'a' } },
+      { ...routed, type: 'TLSRoute', route: { ...route, parentRef } },
+    ] as const) {
+      fixture.edit(() => ({ listeners: [full.listeners[0]!, listener] }));
+      await fixture.settle();
+    }
     fixture.edit(() => ({
       listeners: [
         {

@@ -2,6 +2,7 @@
 import { after, before, describe } from 'node:test';
 import { skipOnOtherClusters } from '../platform.ts';
 import { operatorNamespace, StoryPlatform } from '../story-platform.ts';
+import { describeEdge } from './edge.ts';
 import { describeBundle } from './bundle.ts';
 import { describeTeams } from './teams.ts';
 import { describeVolumes } from './volumes.ts';
@@ -15,6 +16,7 @@ describe('in a company', { skip: await skipOnOtherClusters(), concurrency: 3 }, 
     await shared.kube(operatorNamespace).install();
   });
   after(() => shared.stop());
+  describeEdge(shared);
   describeBundle(shared);
   describeTeams(shared);
   describeVolumes(shared);

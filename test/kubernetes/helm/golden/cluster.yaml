@@ -222,11 +222,27 @@ rules:
     - gateway.networking.k8s.io
     resources:
     - httproutes
+    - tlsroutes
     verbs:
     - get
     - create
     - patch
     - delete
+  - apiGroups:
+    - route.openshift.io
+    resources:
+    - routes
+    verbs:
+    - get
+    - create
+    - patch
+    - delete
+  - apiGroups:
+    - route.openshift.io
+    resources:
+    - routes/custom-host
+    verbs:
+    - create
   - apiGroups:
     - apps
     resources:

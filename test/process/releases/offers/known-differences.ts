@@ -18,6 +18,14 @@ const takesTokens =
 
 export const knownDifferences: readonly KnownDifferences[] = [
   {
+    releases: ['000b6e7b', '9c7b6265', 'e26475b8', 'bd10aaf9', '27cdbf08'],
+    reason: 'Each rule holds without route and its types of listeners, which the releases lack.',
+    differences: [
+      `${listener} has(self.route) == (self.type in ['TLSRoute', 'Ingress', 'Route'])`,
+      'field v1alpha1/BrokerCluster.spec.listeners has the new rule self.all(l, !has(l.route) || self.exists_one(m, has(m.route) && (m.route.host == l.route.host || m.route.brokerHost == l.route.brokerHost)))',
+    ],
+  },
+  {
     releases: ['000b6e7b'],
     reason: 'The upgrade notes name them.',
     differences: [
