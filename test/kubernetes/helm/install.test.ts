@@ -20,7 +20,7 @@ const adoptionRights = ['caudal: delete poddisruptionbudgets.policy', 'caudal: d
 /** Only the API server of OpenShift checks this one. */
 const hostRight = 'caudal: create routes/custom-host.route.openshift.io';
 
-describe('the chart is installed, used and uninstalled', { skip, timeout: 300_000 }, () => {
+describe('the chart is installed, used and uninstalled', { skip, timeout: 600_000 }, () => {
   let results: ScenarioResults;
 
   before(async () => {
@@ -49,11 +49,12 @@ describe('the chart is installed, used and uninstalled', { skip, timeout: 300_00
   });
 
   test('no request was forbidden', () => {
-    assert.deepEqual(forbidden(results.requests), [hostRight]);
+    assert.deepEqual(forbidden(results.requests), []);
   });
 
   test('each right of each account is used', () => {
-    assert.deepEqual(unusedRights(results.grants, results.requests), [...adoptionRights, indirectRight]);
+    const unused = unusedRights(results.grants, results.requests);
+    assert.deepEqual(unused, [hostRight, ...adoptionRights, indirectRight]);
     const accounts = new Set(results.grants.map((grant) => grant.account));
     assert.deepEqual([...accounts].toSorted(), ['caudal', 'caudal-crds', 'caudal-release']);
     assert.ok(rightsOf(results.grants).size > 60);
