@@ -42,6 +42,9 @@ export function isOfOtherVolumes(
 
 const taking = working('TakingSnapshots', 'The storage has not completed all VolumeSnapshots yet.');
 
+/** A cluster reports `GrowthOverdue` only if it has no other problem or work. */
+const reasonsAtRest: ReadonlySet<string> = new Set(['Serving', 'GrowthOverdue']);
+
 /**
  * Chooses the volumes when the cluster is at rest. A replica that catches up between two snapshots would be in sync in the later metadata,
  * without its records in the earlier volume.
@@ -56,7 +59,7 @@ export function chooseVolumes(
   const { observedGeneration, conditions, notInSync = 0, brokers = [] } = cluster.status ?? {};
   const serves =
     observedGeneration === cluster.metadata.generation &&
-    conditionOf(conditions, 'Ready')?.reason === 'Serving';
+    reasonsAtRest.has(conditionOf(conditions, 'Ready')?.reason ?? '');
   if (!serves || notInSync > 0)
     return {
       summary: working(

@@ -69,10 +69,17 @@ export function consoleCondition(
     const refusal = deployment?.status?.conditions?.find(({ type }) => type === 'ReplicaFailure')?.message;
     if (refusal !== undefined) return notReady('ObjectRefused', `Kubernetes refuses the pod: ${refusal}`);
     const describe = `kubectl describe pod -l ${names.componentLabel}=${names.consoleComponent}`;
-    return (
-      current.map((pod) => failureIn(pod, parts)).find(Boolean) ??
-      notReady('Starting', `The pod of the console starts. ${describe} shows its events`)
+    const isOverdue = deployment?.status?.conditions?.some(
+      ({ reason }) => reason === 'ProgressDeadlineExceeded',
     );
+    const waiting =
+      isOverdue === true
+        ? notReady(
+            'PodFailing',
+            `The pod of the console has not started in time. ${describe} shows the reason`,
+          )
+        : notReady('Starting', `The pod of the console starts. ${describe} shows its events`);
+    return current.map((pod) => failureIn(pod, parts)).find(Boolean) ?? waiting;
   }
   const rejection = route?.status?.parents
     ?.flatMap(({ conditions = [] }) => conditions)

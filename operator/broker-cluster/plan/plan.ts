@@ -402,10 +402,10 @@ export function planFor(
   const plan = brokersPlan(cluster, facts, defaults, needsApply);
   const repair = repairPlan(cluster, facts);
   if (repair !== undefined) {
-    const budget = plan.steps.filter(
-      (step) => step.do === 'apply' && step.type.kind === 'PodDisruptionBudget',
+    const upkeep = plan.steps.filter(
+      (step) => step.do === 'change-volume' || (step.do === 'apply' && step.type === disruptionBudgets),
     );
-    const steps = cluster.spec.paused ? [] : [...budget, ...repair.steps];
+    const steps = cluster.spec.paused ? [] : [...upkeep, ...repair.steps];
     return { ...plan, steps, successor: undefined, repair: repair.summary };
   }
   const { obstacle } = facts.secrets;

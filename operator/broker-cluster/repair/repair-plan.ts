@@ -19,16 +19,17 @@ import { isRepairPod, repairPod, repairPodName } from './repair-pod.ts';
 const podFor = (set: StatefulSet, { preflights }: ClusterFacts): Pod | undefined =>
   preflights.find(({ metadata }) => metadata.name === repairPodName(set));
 
-function refusalOf(
-  ids: readonly number[],
-  { statefulSets, brokers, overview, preflights }: ClusterFacts,
-): string {
+function refusalOf(ids: readonly number[], { statefulSets, brokers, overview }: ClusterFacts): string {
   if (!ids.every((id) => statefulSets.has(id)))
     return `It must have ids of brokers, separated by commas. The cluster has ${[...statefulSets.keys()].toSorted((left, right) => left - right).join(', ')}.`;
   const stopsService = brokers.some((broker) => ids.includes(broker.id) && serves(broker));
-  const isAlone = ids.length === 1 && !preflights.some(isRepairPod);
+  const allServe = [...statefulSets].every(
+    ([id, { spec }]) =>
+      ids.includes(id) || (spec.replicas > 0 && brokers.some((broker) => broker.id === id && serves(broker))),
+  );
+  const isAlone = ids.length === 1 && allServe;
   return !isAlone && stopsService && overview?.quorumLeader !== -1
-    ? 'A broker that serves is stopped only alone. Repair one broker after the other, or turn the cluster off first.'
+    ? 'A broker that serves is stopped only while all others serve. Wait for them, repair one broker after the other, or turn the cluster off before you set the annotation.'
     : '';
 }
 
@@ -79,7 +80,7 @@ export function repairPlan(cluster: BrokerCluster, facts: ClusterFacts): Prerequ
   // A broker that Kubernetes restarts needs these steps to start.
   const addresses = nodeAddressSteps(cluster, facts);
   if (refusal !== '') {
-    const message = `The operator waits until you correct or remove the annotation ${repairAnnotation}. ${refusal}`;
+    const message = `The operator changes no broker while it cannot follow the annotation ${repairAnnotation}. ${refusal}`;
     return { steps: addresses, summary: stalled('RepairRefused', message) };
   }
   const sets = ids.map((id) => facts.statefulSets.get(id)!);

@@ -423,6 +423,7 @@ function foundSummary(input: SummaryInput): Summary | undefined {
     healthSummary(input) ??
     facts.routeProblem ??
     replicationSummary(input) ??
+    // It must be the last one: backups take it for a cluster at rest.
     growthSummary(facts)
   );
 }

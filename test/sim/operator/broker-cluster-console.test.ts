@@ -181,6 +181,11 @@ test('a failing pod and an old image are reported, and the cluster stays ready',
     await withPod(fixture, crashed('caudal: no such file\n')),
     /^False PodFailing: .*no such file\.$/,
   );
+  fixture.kubernetes.edit<ConsoleDeployment>(deployments, consoleKey, (deployment) => ({
+    ...deployment,
+    status: { conditions: [{ type: 'Progressing', status: 'False', reason: 'ProgressDeadlineExceeded' }] },
+  }));
+  assert.match(await withPod(fixture, {}), /^False PodFailing: .*in time/);
 });
 
 test('foreign objects with the name of the console are neither changed nor deleted', async () => {

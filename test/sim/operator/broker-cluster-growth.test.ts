@@ -3,10 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { chooseVolumes } from '../../../operator/broker-backup/snapshots.ts';
 import type { PersistentVolumeClaim } from '../../../operator/broker-cluster/objects/objects.ts';
 import { capacityOf, requestOf } from '../../../operator/broker-cluster/volume-growth.ts';
 import { KubeError } from '../../../operator/runtime/kubernetes.ts';
-import { volumeClaims } from '../../../operator/runtime/resources.ts';
+import { type BrokerBackup, volumeClaims } from '../../../operator/runtime/resources.ts';
 import { bytesOf } from './api-rules.ts';
 import { type ClusterFixture, type Spec, started } from './cluster-fixture.ts';
 
@@ -109,6 +110,8 @@ test('a size that the storage never grants stalls, and a lower one takes its pla
   assert.equal(fixture.condition('Ready'), 'True Serving');
   await fixture.run(700);
   assert.equal(fixture.condition('Stalled'), 'True GrowthOverdue');
+  const backup = { metadata: { name: 'monday' }, spec: { clusterRef: { name: 'orders' } } } as BrokerBackup;
+  assert.equal(chooseVolumes(backup, fixture.cluster).volumes?.length, 1, 'backups go on');
   fixture.edit(() => storage({}));
   await fixture.run(30);
   assert.match(fixture.message('StorageMatches'), /still requests 20Ti.*above 10Gi/);

@@ -71,12 +71,16 @@ test('the copy of one large replica may take a day, and stalls an hour after its
   assert.equal(fixture.condition('Stalled'), 'True Shrinking');
 });
 
-/** Returns the names of the pods afterwards. No volume has two pods on the way. */
-async function repair(fixture: ClusterFixture, value: string): Promise<string> {
+function annotate(fixture: ClusterFixture, value: string): void {
   fixture.kubernetes.edit(brokerClusters, key, (cluster) => ({
     ...cluster,
     metadata: { ...cluster.metadata, annotations: { 'caudal.dev/repair': value } },
   }));
+}
+
+/** Returns the names of the pods afterwards. No volume has two pods on the way. */
+async function repair(fixture: ClusterFixture, value: string): Promise<string> {
+  annotate(fixture, value);
   const names = (): string =>
     fixture.kubernetes
       .all(pods)
@@ -117,4 +121,22 @@ test('several brokers that do not serve are repaired together, and start in the 
   for (const name of ['orders-2-0', 'orders-3-0']) report(fixture, name);
   assert.equal(await repair(fixture, '2,3'), '1-0 2-repair 3-repair');
   assert.equal(await repair(fixture, '2'), '1-0 2-repair 3-0');
+});
+
+test('a repair stops no serving broker while another one is down', async () => {
+  const fixture = await started({ replicas: 3 });
+  report(fixture, 'orders-3-0');
+  annotate(fixture, '2');
+  await pass(fixture, 0);
+  assert.equal(fixture.condition('Stalled'), 'True RepairRefused');
+  fixture.kubernetes.remove(pods, { ...key, name: 'orders-3-0' });
+  assert.equal(await repair(fixture, '2'), '1-0 2-repair 3-0');
+});
+
+test('volumes grow during a repair', async () => {
+  const fixture = await started({ replicas: 3 });
+  await repair(fixture, '2');
+  fixture.edit(() => ({ storage: { ...fixture.cluster.spec.storage, size: '20Gi' } }));
+  await fixture.run(30);
+  assert.equal(fixture.condition('StorageMatches'), 'True AsAsked');
 });
