@@ -146,8 +146,8 @@ export class Kube {
   }
 
   /** Installs the chart, or upgrades it to another image; returns when the operator is ready. */
-  async install(image: string = this.#options.image): Promise<void> {
-    const set = ['--set', imageValues(image)];
+  async install(image: string = this.#options.image, values: readonly string[] = []): Promise<void> {
+    const set = ['--set', [imageValues(image), ...values].join(',')];
     await this.helm(['upgrade', '--install', release, chart, '--create-namespace', ...set, '--wait']);
   }
 

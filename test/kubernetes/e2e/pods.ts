@@ -21,7 +21,7 @@ export interface Pod {
   readonly spec: { readonly nodeName: string; readonly containers: readonly { readonly image: string }[] };
   readonly status: {
     readonly podIP: string;
-    readonly containerStatuses: readonly { readonly containerID: string }[];
+    readonly containerStatuses: readonly { readonly containerID: string; readonly restartCount: number }[];
   };
 }
 

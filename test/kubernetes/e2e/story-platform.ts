@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { hostLabel } from '../../../operator/broker-cluster/objects/names.ts';
+import type { ClusterOptions } from '../../support/kubernetes/cluster.ts';
 import { kubectl } from '../../support/kubernetes/tools.ts';
 import { Kube, type KubeOptions } from './kube.ts';
 import { type Platform, platform } from './platform.ts';
@@ -38,8 +39,8 @@ export class StoryPlatform {
     return this.#environment;
   }
 
-  async start(): Promise<void> {
-    this.#environment = await platform({ nodes: 4, zones });
+  async start(options: Pick<ClusterOptions, 'audit'> = {}): Promise<void> {
+    this.#environment = await platform({ nodes: 4, zones, ...options });
     const { cluster, kubeconfig } = this.#environment;
     if (cluster !== undefined)
       await kubectl(kubeconfig, ['taint', 'node', doomedNode, `${taint}:NoSchedule`]);

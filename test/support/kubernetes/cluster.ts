@@ -30,6 +30,8 @@ export interface ClusterOptions {
   readonly nodes?: number;
   /** Zones, assigned to the nodes in turn; `a`, `b`, `c` by default. */
   readonly zones?: readonly string[];
+  /** True to log the requests of service accounts in `controlPlane.auditLog`. */
+  readonly audit?: boolean;
 }
 
 /** Starts a cluster; resolves when all nodes are ready. */
@@ -91,7 +93,7 @@ export class Cluster {
     return this.#volumes;
   }
 
-  async start({ nodes = 3, zones = ['a', 'b', 'c'] }: ClusterOptions): Promise<void> {
+  async start({ nodes = 3, zones = ['a', 'b', 'c'], audit = false }: ClusterOptions): Promise<void> {
     const binaries = await allBinaries();
     const pause = await pauseImageArchive(pauseImage);
     const site = await ClusterNetwork.create(this.folder);
@@ -104,6 +106,7 @@ export class Cluster {
       within: site.within,
       users: [scheduler, proxy, dns, ...names.map(nodeUser)],
       nodes: true,
+      audit,
     });
     await this.#startScheduler(binaries['kube-scheduler']);
     await this.#startDns(binaries.coredns);
