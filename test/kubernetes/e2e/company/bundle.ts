@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 import { debugBundle, partOf, partsWith } from '../../../support/debug-bundle.ts';
 import { kubernetesTools } from '../../../support/kubernetes/tools.ts';
 import type { Kube } from '../kube.ts';
-import { brokerCluster, topic, untilWhole } from '../resources.ts';
+import { brokerCluster, topic } from '../resources.ts';
 import type { StoryPlatform } from '../story-platform.ts';
 
 const records = 'PLANTED-record-1\nPLANTED-record-2\n';
@@ -30,8 +30,7 @@ export function describeBundle(shared: StoryPlatform): void {
       const kube = shared.kube('caudal-e2e-bundle');
       await kube.createNamespace();
       await kube.apply(brokerCluster({}, spec), topic('orders', 1));
-      await untilWhole(kube);
-      await kube.wait('condition=Ready', 'topic/orders');
+      await kube.wait('condition=Ready', 'brokercluster/main', 'topic/orders');
       await kube.runPod('main-bootstrap:9092', `printf '${records}' | caudal produce orders`);
 
       const bundle = await debugBundle(['--namespace', kube.namespace, '--timeout=2m'], {
