@@ -525,6 +525,20 @@ spec:
                             description: "Its key with the certificates of the authorities, in PEM. Default: ca.crt."
                             default: ca.crt
                             minLength: 1
+                          userNames:
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 65
+                              description: A common name, without CN=. With * at the end, all names that begin so.
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[-a-zA-Z0-9._@ ]+[*]?$')
+                                  message: must be a name without CN=, such as shop or shop-*
+                            x-kubernetes-list-type: atomic
+                            description: The listener accepts only certificates with these common names, also from Users. If omitted, the
+                              authorities can sign the name of any user.
+                            minItems: 1
+                            maxItems: 32
                         required:
                           - name
                         x-kubernetes-map-type: atomic

@@ -58,6 +58,7 @@ export interface CertificateSecretRef {
 export interface ClientCaSecretRef {
   readonly name: string;
   readonly key: string;
+  readonly userNames?: readonly string[];
 }
 
 export interface ListenerSpec extends IpFamilySpec {
@@ -163,7 +164,26 @@ const certificateSecretRef = fields<CertificateSecretRef>(
 );
 
 const clientCaSecretRef = fields<ClientCaSecretRef>(
-  { name: secretName, key: secretKey('the certificates of the authorities', 'ca.crt') },
+  {
+    name: secretName,
+    key: secretKey('the certificates of the authorities', 'ca.crt'),
+    userNames: optional(
+      list(
+        text({
+          description: 'A common name, without CN=. With * at the end, all names that begin so.',
+          maxLength: 65,
+          pattern: '^[-a-zA-Z0-9._@ ]+[*]?$',
+          patternMessage: 'must be a name without CN=, such as shop or shop-*',
+        }),
+        {
+          description:
+            'The listener accepts only certificates with these common names, also from Users. If omitted, the authorities can sign the name of any user.',
+          minItems: 1,
+          maxItems: 32,
+        },
+      ),
+    ),
+  },
   {
     description:
       'Your own authorities for the certificates of clients. The listener also accepts the certificates of Users.',

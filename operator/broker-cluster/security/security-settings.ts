@@ -3,7 +3,7 @@
  * a restart.
  */
 import type { StringMap } from '../../api/schema.ts';
-import type { ListenerProtocol, ListenerSpec } from '../../api/v1alpha1/listener.ts';
+import type { ClientCaSecretRef, ListenerProtocol, ListenerSpec } from '../../api/v1alpha1/listener.ts';
 import type { OidcSpec } from '../../api/v1alpha1/oidc.ts';
 import type { NodeTls } from '../../api/v1alpha1/security.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
@@ -36,8 +36,18 @@ const tlsSettings = (owner: string, trusted?: string): Entries => [
 const ofListener = (listener: string, entries: Entries): Entries =>
   entries.map(([name, value]) => [`listener.name.${listener.toLowerCase()}.${name}`, value]);
 
-/** Matches each subject except those of brokers and the operator. They are super users, and any authority could sign their names. */
-const unreservedSubjects = `RULE:^(?!.*,O=${names.organization.replaceAll('.', '[.]')}$)(.+)$/$1/`;
+/** The schema allows no other character with a meaning in a regular expression. */
+const patternOf = (name: string): string => name.replaceAll('.', '[.]').replace('*', '.*');
+
+/**
+ * An authority can sign any name, so the broker refuses each subject that this rule does not match. It never matches those of brokers
+ * and the operator, which are super users. The principal stays the whole subject.
+ */
+function acceptedSubjects({ userNames }: ClientCaSecretRef): string {
+  const unreserved = `(?!.*,O=${patternOf(names.organization)}$)`;
+  const listed = userNames && `(?=(?:.*,)?CN=(?:${userNames.map(patternOf).join('|')})(?:,|$))`;
+  return `RULE:^${unreserved}${listed ?? ''}(.+)$/$1/`;
+}
 
 function clientTlsSettings(listener: ListenerSpec): Entries {
   const { name, authentication, certificateSecretRef, clientCaSecretRef } = listener;
@@ -46,7 +56,7 @@ function clientTlsSettings(listener: ListenerSpec): Entries {
     return tlsSettings(owner, authentication === 'tls' ? 'clients-ca' : undefined);
   return [
     ...tlsSettings(owner, `${names.listenerFile(name)}-clients`),
-    ['ssl.principal.mapping.rules', unreservedSubjects],
+    ['ssl.principal.mapping.rules', acceptedSubjects(clientCaSecretRef)],
   ];
 }
 

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { parsePrincipalRules } from '../../../common/os/tls/principal-rules.ts';
 import type { StringMap } from '../../../operator/api/schema.ts';
 import type { ListenerSpec } from '../../../operator/api/v1alpha1/listener.ts';
 import type { Service } from '../../../operator/broker-cluster/objects/objects.ts';
@@ -108,6 +109,18 @@ test('the authority for clients outlives a wrong Secret, and its file stays unti
   fixture.edit(() => ({ updateApproval: 'Automatic' }));
   await fixture.run(120);
   assert.equal(filesOf(fixture)['listener-out-clients.crt'], undefined);
+});
+
+test('the authority of a team cannot sign the name of another team, or of the operator', async () => {
+  const clientCaSecretRef = { name: 'own', key: 'ca.crt', userNames: ['shop-*', 'a.b', 'op*'] };
+  const fixture = await started({
+    listeners: [inside, { ...routed, authentication: 'tls', clientCaSecretRef }],
+  });
+  const userOf = parsePrincipalRules(fixture.inForce('listener.name.out.ssl.principal.mapping.rules')!);
+  for (const subject of ['CN=shop-web', 'CN=a.b', 'CN=a.b,O=Example', 'O=Example,CN=shop-web'])
+    assert.equal(userOf(subject), subject);
+  for (const name of ['billing', 'billing,O=shop-web', 'my-shop-web', 'a-b', 'a.bc', 'operator,O=caudal.dev'])
+    assert.equal(userOf(`CN=${name}`), undefined, name);
 });
 
 test('routes and the names of the certificate follow the brokers and the type of the listener', async () => {

@@ -208,7 +208,7 @@ test(titleOf(brokerClusterKind), async () => {
       ipFamilyPolicy: 'SingleStack',
       ipFamilies: ['IPv6'],
       alternativeNames: ['b.example.org'],
-      clientCaSecretRef: secret,
+      clientCaSecretRef: { ...secret, userNames: ['a'] },
       certificateSecretRef: {
         name: 'orders-broker-certificates',
         certificate: 'broker.crt',

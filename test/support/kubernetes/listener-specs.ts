@@ -51,6 +51,11 @@ export const invalidListeners: readonly InvalidSpec[] = [
     '.alternativeNames[2]',
   ),
   outside({ clientCaSecretRef: { name: 'a' } }, 'clientCaSecretRef needs authentication: tls'),
+  outside(
+    { authentication: 'tls', clientCaSecretRef: { name: 'a', userNames: ['shop-*', 'CN=shop'] } },
+    'must be a name without CN=, such as shop or shop-*',
+    '.clientCaSecretRef.userNames[1]',
+  ),
   internal({ certificateSecretRef: { name: 'a' } }, 'certificateSecretRef needs tls: true'),
   internal({ alternativeNames: ['a'] }, 'alternativeNames needs tls: true'),
   internal({ ipFamilies: ['IPv6'] }, 'listeners of type Internal share their Services: set spec.ipFamilies'),
