@@ -101,7 +101,7 @@ export interface BrokerAdmin {
    * nothing would. For a single broker, partitions with too few replicas do not count, since waiting does not help them.
    */
   avoidableLosses(address: BrokerAddress, brokerIds: readonly number[]): Promise<string>;
-  /** Returns the first 20 partitions without a leader, as `topic-0`. */
+  /** Returns the first 20 partitions without a leader, as `topic-0` or `topic-0 (deleted)`. */
   offlinePartitions(address: BrokerAddress): Promise<readonly string[]>;
   /** The level of each feature that the broker knows. */
   features(address: BrokerAddress): Promise<IntegerMap>;

@@ -23,6 +23,7 @@ import {
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { Connection, type ConnectionOptions } from '../../client/connection.ts';
 import { ApiError } from '../../client/errors.ts';
+import { deletedTopicsOn } from '../../client/admin/deleted-topics.ts';
 import { featureLevelsOf, setFeatureLevel } from '../../client/admin/features.ts';
 import { describeKeptRecordsApi } from '../../common/protocol/generated/describe-kept-records.ts';
 import { describeLogDirsApi } from '../../common/protocol/generated/describe-log-dirs.ts';
@@ -55,6 +56,8 @@ const connectionOptions: ConnectionOptions = {
 };
 /** Short, since the reconciliation waits. A healthy broker responds in milliseconds. */
 const httpTimeoutMs = 3_000;
+
+const namedPartitionsMax = 20;
 
 const brokerResource = 4;
 const operation = { set: 0, delete: 1 } as const;
@@ -96,6 +99,14 @@ async function keptBytesAt(connection: Connection): Promise<number> {
   const response = await connection.request(describeKeptRecordsApi, { topic: null, listsBucket: false });
   if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, 'the kept records');
   return response.entries.reduce((sum, one) => sum + (one.isInBucket || one.isRoutine ? 0 : one.bytes), 0);
+}
+
+/** The safety routes leave out deleted topics, which no client misses. But an undelete needs their records. */
+async function deletedOfflinePartitions(connection: Connection): Promise<readonly string[]> {
+  const { topics = [] } = (await deletedTopicsOn(connection)) ?? {};
+  return topics.flatMap(({ name, partitions }) =>
+    partitions.flatMap(({ leaderId }, index) => (leaderId < 0 ? [`${name}-${index} (deleted)`] : [])),
+  );
 }
 
 export class KafkaBrokerAdmin implements BrokerAdmin {
@@ -231,6 +242,16 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
   }
 
   async offlinePartitions(address: BrokerAddress): Promise<readonly string[]> {
+    // Deleted topics are read twice, so that neither a deletion nor an undelete in between hides a topic.
+    const names = new Set([
+      ...(await this.#connected(address, deletedOfflinePartitions)),
+      ...(await this.#visibleOfflinePartitions(address)),
+      ...(await this.#connected(address, deletedOfflinePartitions)),
+    ]);
+    return [...names].slice(0, namedPartitionsMax);
+  }
+
+  async #visibleOfflinePartitions(address: BrokerAddress): Promise<readonly string[]> {
     const url = urlOf(address);
     const { problems } = (await askAt(
       url,

@@ -6,10 +6,12 @@ import { after, before, test } from 'node:test';
 
 import type { Cluster } from '../../../client/cluster.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
+import { KafkaBrokerAdmin } from '../../../operator/kafka/broker-admin.ts';
 import { conditionOf } from '../../../operator/runtime/conditions.ts';
 import { type Caudal, caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { ownClient } from '../../support/own-client.ts';
+import { untilPasses } from '../../support/until.ts';
 import { TopicOperator } from './topic-operator.ts';
 
 let cluster: CaudalCluster;
@@ -18,8 +20,11 @@ let client: Cluster;
 let caudal: Caudal;
 
 before(async () => {
-  // The operator gives this default to three or more brokers.
-  cluster = await CaudalCluster.start(3, { 'min.insync.replicas': '2' });
+  // The operator gives this minimum to three or more brokers.
+  cluster = await CaudalCluster.start(3, {
+    'min.insync.replicas': '2',
+    'caudal.topic.undelete.ms': '3600000',
+  });
   operator = new TopicOperator([...cluster.brokers.values()]);
   client = ownClient(cluster.bootstrap);
   caudal = caudalFor(cluster.bootstrap);
@@ -107,4 +112,38 @@ test('a topic whose only replica is lost is Stalled, until the command of its me
   await operator.untilReady('single');
   await succeeds(caudal, ['produce', 'single'], { input: 'd\n' });
   assert.equal(await succeeds(caudal, ['consume', 'single', '--from', 'start', '--exit']), 'd\n');
+});
+
+test('a partition without a leader protects a lost volume, also after its deletion, until it is purged', async () => {
+  const id = await created('last', 1);
+  await cluster.untilReplicated();
+  await cluster.broker(id).stop();
+  const other = cluster.broker((id % 3) + 1);
+  const portOf = (text: string): number => Number(text.split(':').at(-1));
+  const address = {
+    cluster: { namespace: 'shop', name: 'main' },
+    usesTls: false,
+    host: '127.0.0.1',
+    kafkaPort: portOf(other.bootstrap),
+    adminPort: portOf(other.admin),
+  };
+  const admin = new KafkaBrokerAdmin();
+  const untilOffline = (...wanted: readonly string[]): Promise<void> =>
+    untilPasses(
+      async () => {
+        const names = await admin.offlinePartitions(address);
+        assert.deepEqual(
+          names.filter((name) => name.startsWith('last-')),
+          wanted,
+        );
+      },
+      { pauseMs: 200 },
+    );
+  // The first request loads the admin server. On a busy machine, that takes longer than the operator waits.
+  await fetch(`http://${other.admin}/livez`);
+  await untilOffline('last-0');
+  await succeeds(caudal, ['topic', 'delete', 'last', '--yes']);
+  await untilOffline('last-0 (deleted)');
+  await succeeds(caudal, ['topic', 'purge', 'last', '--yes']);
+  await untilOffline();
 });
