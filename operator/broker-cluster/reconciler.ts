@@ -196,8 +196,9 @@ export class BrokerClusterReconciler {
     const outcome = await this.#executeSteps(cluster, { plan, facts }, signal);
     // The console gets the listeners of the spec. It must not offer one that is only open until the brokers have restarted.
     // It runs as long as the brokers do.
-    const replicas = delayedStop(cluster, facts) ? facts.members.length : specified.spec.replicas;
-    const running = { ...specified, spec: { ...specified.spec, replicas } };
+    const running = delayedStop(cluster, facts)
+      ? { ...specified, spec: { ...specified.spec, replicas: facts.members.length } }
+      : specified;
     const consoleState = await this.#consoles.keep(running, facts.secrets, signal);
     const groupAccess = await this.#groups.keep(found, signal);
     signal.throwIfAborted();
