@@ -27,13 +27,20 @@ function inspect({ certificate, key }: KeyPair): CertificateFacts | undefined {
   };
 }
 
-function certificatesIn(text: string): string | undefined {
+function parseAll(text: string): readonly X509Certificate[] | undefined {
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE-----)?/g);
   try {
-    return blocks?.map((block) => new X509Certificate(block).toString()).join('');
+    return blocks?.map((block) => new X509Certificate(block));
   } catch {
     return undefined;
   }
+}
+
+function leadsTo(chain: string, authorities: string): boolean {
+  const trusted = parseAll(authorities) ?? [];
+  return (parseAll(chain) ?? []).some((link) =>
+    trusted.some((one) => link.raw.equals(one.raw) || (link.checkIssued(one) && link.verify(one.publicKey))),
+  );
 }
 
 function canServe({ certificate, key }: KeyPair): boolean {
@@ -49,6 +56,7 @@ export const operatorCryptography: OperatorCryptography = {
   randomText: () => randomBytes(32).toString('base64url'),
   issue: async (request, authority) => (await import('./certificate-issuing.ts')).issue(request, authority),
   inspect,
-  certificatesIn,
+  certificatesIn: (text) => parseAll(text)?.map(String).join(''),
+  leadsTo,
   canServe,
 };

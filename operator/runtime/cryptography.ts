@@ -35,6 +35,8 @@ export interface OperatorCryptography {
   inspect(pair: KeyPair): CertificateFacts | undefined;
   /** Returns only the certificates of a text, which may also have a key. Undefined if it has none, or an invalid one. */
   certificatesIn(text: string): string | undefined;
+  /** True if a certificate of the chain is one of the authorities, or is signed by one. */
+  leadsTo(chain: string, authorities: string): boolean;
   /** False if a TLS server cannot use the pair, for example because its key is too short. */
   canServe(pair: KeyPair): boolean;
 }

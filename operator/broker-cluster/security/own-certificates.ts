@@ -97,6 +97,8 @@ function identityIn(
   if (facts === undefined)
     return `lacks the private key of its first certificate under the key ${ref.key}, in PEM and without a password`;
   if (!cryptography.canServe(pair)) return 'has a key or a signature that is too weak for TLS';
+  if (trusted !== undefined && !cryptography.leadsTo(chain.value, trusted.value))
+    return `has no authority of its certificate under the key ca.crt, or lacks an intermediate one under the key ${ref.certificate}`;
   if (facts.validUntil <= clock.wall())
     return `has a certificate that expired at ${rfc3339(facts.validUntil)}`;
   if (facts.validFrom > clock.wall())

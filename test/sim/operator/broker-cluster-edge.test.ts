@@ -67,6 +67,7 @@ test('a renewed certificate needs no restart, and a wrong one never replaces it'
       /no valid certificates in PEM under the key tls.crt/,
     ],
     [{ ...first, 'ca.crt': 'none' }, /under the key ca.crt/],
+    [{ ...first, 'ca.crt': second['tls.crt']! }, /no authority of its certificate/],
     [await issued(fixture, '*.example.com', -1), /expired at/],
     [await issued(fixture, route.host), /not valid for kafka-1.example.com/],
   ] as const) {
@@ -89,6 +90,9 @@ test('clients get the authorities of their own listener, and no key that is stor
   assert.equal(trusted(), undefined);
   await give(fixture, { ...texts, 'ca.crt': Object.values(texts).join('') });
   assert.equal(trusted(), texts['tls.crt']);
+  const authority = filesOf(fixture)['cluster-ca.crt']!;
+  await give(fixture, { ...pairTexts('tls', pairIn(filesOf(fixture), 'listeners')!), 'ca.crt': authority });
+  assert.equal(trusted(), authority);
 });
 
 test('the authority for clients outlives a wrong Secret, and its file stays until no broker needs it', async () => {
