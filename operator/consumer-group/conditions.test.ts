@@ -8,6 +8,7 @@ import type { ConsumerGroupSpec } from '../api/v1alpha1/consumer-group.ts';
 import { conditionsOf, laggingCondition, type Outcome, withStableMessages } from './conditions.ts';
 
 const spec: ConsumerGroupSpec = { clusterRef: { name: 'main' }, deletionPolicy: 'Retain', paused: false };
+const group = { metadata: { namespace: 'shop', name: 'payments' }, spec };
 const facts = { found: true, state: 'Stable', members: [], partitions: [] };
 
 test('each outcome has its conditions and reason', () => {
@@ -44,12 +45,12 @@ test('each outcome has its conditions and reason', () => {
     [{ kind: 'deletion-refused', words: 'no' }, 'Ready=False Reconciling=True Stalled=False DeletionRefused'],
   ];
   for (const [outcome, expected] of table) {
-    const newConditions = conditionsOf(outcome, spec);
+    const newConditions = conditionsOf(outcome, group);
     const told = newConditions.map(({ type, status }) => `${type}=${status}`).join(' ');
     assert.equal(`${told} ${newConditions[0]?.reason}`, expected);
     for (const { message } of newConditions) assert.match(message, /\.$/);
   }
-  const paused = conditionsOf({ kind: 'told', facts }, { ...spec, paused: true });
+  const paused = conditionsOf({ kind: 'told', facts }, { ...group, spec: { ...spec, paused: true } });
   assert.deepEqual(paused.at(-1)?.type, 'Paused');
 });
 
@@ -70,12 +71,17 @@ test('Lagging exists only with maxLag, is Unknown for an unknown lag, and does n
 });
 
 test('a continuing failure keeps its first message, so that the status is written once', () => {
-  const first = conditionsOf({ kind: 'unavailable', why: 'Refused.' }, spec);
+  const first = conditionsOf({ kind: 'unavailable', why: 'Refused.' }, group);
   const before = first.map((condition) => ({ ...condition, lastTransitionTime: '2026-01-01T00:00:00Z' }));
   assert.deepEqual(
-    withStableMessages(conditionsOf({ kind: 'unavailable', why: 'Timed out.' }, spec), before),
+    withStableMessages(conditionsOf({ kind: 'unavailable', why: 'Timed out.' }, group), before),
     first,
   );
-  const told = conditionsOf({ kind: 'told', facts }, spec);
+  const told = conditionsOf({ kind: 'told', facts }, group);
   assert.deepEqual(withStableMessages(told, before), told);
+});
+
+test('the message of a missing cluster names the namespace in which it is missing', () => {
+  const [ready] = conditionsOf({ kind: 'cluster', availability: 'missing' }, group);
+  assert.match(ready!.message, /does not exist in namespace shop\. Create it/);
 });

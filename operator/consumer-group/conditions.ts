@@ -1,9 +1,9 @@
 /** Builds the conditions of a ConsumerGroup. Pure. Each message about a problem contains its solution. */
-import type { ClusterRef } from '../api/v1alpha1/common.ts';
 import type { ConsumerGroupSpec } from '../api/v1alpha1/consumer-group.ts';
 import type { Condition, NewCondition, Wait } from '../api/v1alpha1/conditions.ts';
 import type { ClusterAvailability } from '../runtime/brokers.ts';
 import { missingWords } from '../runtime/cluster-lookup.ts';
+import type { ConsumerGroup } from '../runtime/resources.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { ownerWaitWords } from '../runtime/conflicts/owner-wait.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
@@ -49,6 +49,8 @@ export type Outcome =
   | { readonly kind: 'deletion-paused' }
   | { readonly kind: 'deletion-refused'; readonly words: string };
 
+type GroupResource = Pick<ConsumerGroup, 'metadata' | 'spec'>;
+
 interface Verdict {
   readonly ready: NewCondition['status'];
   readonly reason: string;
@@ -58,13 +60,13 @@ interface Verdict {
 }
 
 const clusterVerdicts = (
-  clusterRef: ClusterRef,
+  group: GroupResource,
 ): Readonly<Record<Exclude<ClusterAvailability, 'addressed'>, Verdict>> => ({
   // Not `stuck`: the same kubectl command may create the cluster a moment later, and tools stop waiting when Stalled is True.
   missing: {
     ready: 'False',
     reason: 'ClusterNotFound',
-    message: `The BrokerCluster ${missingWords(clusterRef)}.`,
+    message: `The BrokerCluster ${missingWords(group)}.`,
     course: waitFor('ClusterNotFound'),
   },
   deleting: {
@@ -123,10 +125,11 @@ const fixedVerdicts = {
   },
 } as const;
 
-function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): Verdict {
+function verdictOf(outcome: Outcome, group: GroupResource): Verdict {
+  const { scale } = group.spec;
   switch (outcome.kind) {
     case 'cluster':
-      return clusterVerdicts(clusterRef)[outcome.availability];
+      return clusterVerdicts(group)[outcome.availability];
     case 'unavailable':
       return {
         ready: 'Unknown',
@@ -194,8 +197,9 @@ function toldVerdict({ facts, working, hasEarlyReset = false }: Extract<Outcome,
   return { ready: 'True', reason: facts.found ? 'Reconciled' : 'NoGroupYet', message, course: 'settled' };
 }
 
-export function conditionsOf(outcome: Outcome, spec: ConsumerGroupSpec): NewCondition[] {
-  const { ready, reason, message, course } = verdictOf(outcome, spec);
+export function conditionsOf(outcome: Outcome, group: GroupResource): NewCondition[] {
+  const { spec } = group;
+  const { ready, reason, message, course } = verdictOf(outcome, group);
   const newConditions: NewCondition[] = [
     { type: 'Ready', status: ready, reason, message },
     reconcilingCondition(typeof course === 'object' && course, { reason, message }),

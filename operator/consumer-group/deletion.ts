@@ -51,9 +51,9 @@ export async function carryOutDeletion(pass: GroupReconciliation, deadlineMs: nu
 
 /** Updates only the conditions. The state of the group in the status stays. */
 async function reportBlocked(pass: GroupReconciliation, outcome: Outcome): Promise<void> {
-  const { status, spec, metadata } = pass.group;
+  const { status, metadata } = pass.group;
   const generation = metadata.generation ?? 0;
-  const newConditions = withStableMessages(conditionsOf(outcome, spec), status?.conditions);
+  const newConditions = withStableMessages(conditionsOf(outcome, pass.group), status?.conditions);
   const [ready] = newConditions;
   const before = conditionOf(status?.conditions, 'Ready');
   const timed = timedConditions(status, newConditions, {

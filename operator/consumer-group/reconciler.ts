@@ -141,7 +141,7 @@ export class GroupReconciler {
     const now = dependencies.clock.wall();
     const losing = facts && losingCondition(group.spec, facts, now);
     const found = [
-      ...conditionsOf(outcome, group.spec),
+      ...conditionsOf(outcome, group),
       lagging,
       losing,
       scaling?.condition,

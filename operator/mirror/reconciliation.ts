@@ -71,7 +71,7 @@ export class MirrorReconciliation {
     if (availability === 'missing')
       return stalled(
         'ClusterNotFound',
-        `BrokerCluster ${spec.clusterRef.name} ${missingWords(spec.clusterRef)}.`,
+        `BrokerCluster ${spec.clusterRef.name} ${missingWords(this.#resource)}.`,
       );
     if (availability !== 'addressed')
       return working('ClusterNotReady', `The brokers of ${spec.clusterRef.name} do not serve.`);

@@ -48,10 +48,13 @@ export const limitsOf = ({ metadata }: KubeObject, { spec }: BrokerCluster): Use
   spec.userNamespaces?.find(({ namespace }) => namespace === metadata.namespace);
 
 /** Explains the availability `missing`, as the end of a sentence. */
-export const missingWords = ({ namespace }: ClusterRef, field = 'allowedNamespaces'): string =>
-  namespace === undefined
-    ? 'does not exist. Create it, or create this resource again with another clusterRef'
-    : `does not exist in namespace ${namespace}, or does not name the namespace of this resource in ${field}`;
+export const missingWords = (
+  { metadata, spec: { clusterRef } }: Pick<ClusterUser, 'metadata' | 'spec'>,
+  field = 'allowedNamespaces',
+): string =>
+  clusterRef.namespace === undefined
+    ? `does not exist in namespace ${metadata.namespace}. Create it, or create this resource again with another clusterRef`
+    : `does not exist in namespace ${clusterRef.namespace}, or does not name the namespace of this resource in ${field}`;
 
 interface ClusterSources {
   readonly kubernetes: Kubernetes;

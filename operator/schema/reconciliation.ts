@@ -113,7 +113,7 @@ export class SchemaReconciliation {
     const availability = availabilityFor(schema, cluster);
     if (cluster === undefined || availability === 'missing')
       return this.#withoutClaim(
-        stalled('ClusterNotFound', `BrokerCluster ${clusterRef.name} ${missingWords(clusterRef)}.`),
+        stalled('ClusterNotFound', `BrokerCluster ${clusterRef.name} ${missingWords(schema)}.`),
       );
     if (cluster.spec.schemaRegistry === undefined)
       return stalled(

@@ -97,7 +97,7 @@ export class TopicReconciler {
     const cluster = this.#dependencies.stores.of<BrokerCluster>(brokerClusters).get(clusterKeyOf(topic));
     const availability = availabilityFor(topic, cluster);
     if (availability !== 'addressed') {
-      const { reason, words = missingWords(topic.spec.clusterRef) } = clusterFindings[availability];
+      const { reason, words = missingWords(topic) } = clusterFindings[availability];
       const message = `BrokerCluster ${topic.spec.clusterRef.name} ${words}.`;
       const { status } = await writeTopicStatus(this.#dependencies, topic, {
         kind: 'unseen',

@@ -13,10 +13,10 @@ export interface Permission {
 }
 
 /** A namespace that is not allowed gets the same words as for a missing cluster, so that its existence is not revealed. */
-export const noCluster = ({ spec: { clusterRef } }: User): Summary =>
+export const noCluster = (user: User): Summary =>
   stalled(
     'ClusterNotFound',
-    `BrokerCluster ${clusterRef.name} ${missingWords(clusterRef, 'userNamespaces')}.`,
+    `BrokerCluster ${user.spec.clusterRef.name} ${missingWords(user, 'userNamespaces')}.`,
   );
 
 export const isUnlimited = (user: User, cluster: BrokerCluster): boolean =>
