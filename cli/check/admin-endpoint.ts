@@ -4,8 +4,10 @@
  * In the container of a broker, its variables name the port and the file of tokens. That file is used only while no option names another
  * address, so a token never goes to another host by accident.
  */
+import { existsSync } from 'node:fs';
 import { request } from 'node:http';
 import type { IncomingMessage } from 'node:http';
+import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
 import { readTextFile } from '../../common/os/text-file.ts';
@@ -50,6 +52,22 @@ function tokenOf({ admin, tokenFile }: AdminOptions): string | undefined {
   return token;
 }
 
+/**
+ * The TLS settings for the broker of this pod, if it has TLS. The operator then mounts the certificates
+ * beside the tokens. They do not name loopback, but their authority signs only the servers of this cluster.
+ */
+function podTlsSettings({ admin }: AdminOptions): ReadonlyMap<string, string> | undefined {
+  const tokens = process.env['BROKER_ADMIN_TOKEN_FILE'];
+  if (admin !== undefined || !tokens) return undefined;
+  const authority = join(dirname(tokens), '../caudal-certificates/cluster-ca.crt');
+  if (!existsSync(authority)) return undefined;
+  return new Map([
+    ['ssl.truststore.type', 'PEM'],
+    ['ssl.truststore.certificates', readTextFile(authority)],
+    ['ssl.endpoint.identification.algorithm', ''],
+  ]);
+}
+
 async function plainRequest(url: URL, { headers, timeoutMs }: HttpCall): Promise<HttpAnswer> {
   const options = { headers, agent: false, signal: AbortSignal.timeout(timeoutMs) };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -62,13 +80,11 @@ async function secureRequest(
   url: URL,
   call: HttpCall,
   commandConfig: string | undefined,
+  defaults: ReadonlyMap<string, string> = new Map(),
 ): Promise<HttpAnswer> {
   const { httpsRequest } = await import('../../common/os/tls/https-request.ts');
   const { TlsContexts } = await import('../../common/os/tls/contexts.ts');
-  const settings =
-    commandConfig === undefined
-      ? new Map<string, string>()
-      : (await clusterAccess({ commandConfig })).settings;
+  const settings = commandConfig === undefined ? defaults : (await clusterAccess({ commandConfig })).settings;
   return httpsRequest(url, call, new TlsContexts({ side: 'client', settings: () => settings }).current());
 }
 
@@ -76,13 +92,15 @@ async function ask(options: AdminOptions, path: string): Promise<HttpAnswer> {
   const url = urlOf(options, path);
   // Health and metrics are open, and must work while the file of tokens is broken.
   const token = path.startsWith('/v1/') ? tokenOf(options) : undefined;
+  const podTls = token === undefined ? undefined : podTlsSettings(options);
+  if (podTls !== undefined) url.protocol = 'https:';
   const call = {
     headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
     timeoutMs: options.timeout,
   };
   try {
     return await (url.protocol === 'https:'
-      ? secureRequest(url, call, options.commandConfig)
+      ? secureRequest(url, call, options.commandConfig, podTls)
       : plainRequest(url, call));
   } catch (error) {
     const { name, message, code } = error as NodeJS.ErrnoException;

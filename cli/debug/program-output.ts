@@ -4,6 +4,12 @@ import { execFile } from 'node:child_process';
 /** Larger than a part, because lists are filtered after they are read. */
 const outputBytesMax = 64 << 20;
 
+/** `kubectl exec` adds a line with the exit code after the error of its command. */
+function causeIn(stderr: string): string | undefined {
+  const lines = stderr.trim().split('\n');
+  return lines.findLast((line) => !line.startsWith('command terminated with exit code')) ?? lines.at(-1);
+}
+
 /** With `mayAnswerNo`, output with the exit code 1 is an answer too. */
 export function programOutput(
   program: string,
@@ -16,7 +22,7 @@ export function programOutput(
     const child = execFile(program, args, options, (error, stdout, stderr) => {
       if (error === null || (mayAnswerNo && error.code === 1 && stdout !== '')) resolve(stdout);
       else if (error.code === 'ENOENT') reject(new Error(`${program} is not in PATH`));
-      else reject(new Error(stderr.trim().split('\n').at(-1) || error.message));
+      else reject(new Error(causeIn(stderr) || error.message));
     });
     child.stdin?.end();
     signal.addEventListener('abort', () => {

@@ -87,13 +87,17 @@ case "$*" in
   get*) ${list()};;
   logs*--previous) echo crashed;;
   *'check ready'*) echo '{"state":"failed"}'; exit 1;;
+  *'check bucket'*) echo 'no token' >&2; echo 'command terminated with exit code 1' >&2; exit 1;;
   *) echo '{}';;
 esac
 `;
   await writeFile(join(folder, 'kubectl'), script, { mode: 0o755 });
   const bundle = await debugBundle(['-n', 'shop'], { PATH: `${folder}:${process.env['PATH']}` });
   const { problems } = JSON.parse(partOf(bundle, 'index.json')) as { problems: unknown };
-  assert.deepEqual(problems, [{ part: 'kubernetes/nodes.json', reason: 'Forbidden' }]);
+  assert.deepEqual(problems, [
+    { part: 'kubernetes/nodes.json', reason: 'Forbidden' },
+    { part: 'pods/main-1-0/bucket.json', reason: 'no token' },
+  ]);
   assert.equal(partOf(bundle, 'pods/main-1-0/previous.log'), 'crashed\n');
   assert.equal(partOf(bundle, 'pods/caudal/previous.log'), 'crashed\n');
   assert.match(partOf(bundle, 'pods/main-1-0/ready.json'), /failed/);
