@@ -1,6 +1,6 @@
 /** A mirror with the IAM login of Amazon MSK. The signer and TLS are stand-ins: `common/os/aws/msk-token.test.ts` has the real tokens. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { nodeCryptography } from '../../../../common/os/cryptography.ts';
 import type { Tokens } from '../../../../common/port/tokens.ts';
 import { iamHostProblem } from '../../../../broker/features/mirror/rules/iam-hosts.ts';
@@ -30,7 +30,7 @@ const tokens: Tokens = {
     return Promise.resolve(`session-${++sessions}`);
   },
 };
-nodeCryptography.tokens = () => Promise.resolve(tokens);
+mock.method(nodeCryptography, 'tokens', () => Promise.resolve(tokens));
 
 const iam = {
   'bootstrap.servers': loginAddress,
