@@ -86,7 +86,7 @@ const processVariables = new Set([
 ]);
 /** Variables of the client commands, the console, the operator, the completion and the entry of the package. */
 const otherCommandVariable =
-  /^CAUDAL_(((SCHEMA|SOURCE)_REGISTRY|CONSOLE|COMPLETE)_.+|BOOTSTRAP_SERVERS|ADMIN_CLIENTS|BROKER_(IMAGE|PULL_SECRETS|FIXED_USER)|NODE|ENTRY_FD|CODE_COPIES)$/;
+  /^CAUDAL_(((SCHEMA|SOURCE)_REGISTRY|CONSOLE|COMPLETE)_.+|BOOTSTRAP_SERVERS|ADMIN_CLIENTS|OPERATOR_DEPLOYMENT|BROKER_(IMAGE|PULL_SECRETS|FIXED_USER)|NODE|ENTRY_FD|CODE_COPIES)$/;
 /** Kubernetes sets these variables in every pod for a Service named `caudal` (or `caudal-...`). They are not settings. */
 const serviceVariable =
   /^CAUDAL_(.*_)?(SERVICE_(HOST|PORT)(_.*)?|PORT(_\d+_(TCP|UDP|SCTP)(_(ADDR|PORT|PROTO))?)?)$/;
