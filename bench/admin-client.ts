@@ -42,10 +42,6 @@ export class AdminClient extends RawClient {
     this.#connection.close();
   }
 
-  override async alterTopic(name: string, values: Readonly<Record<string, string>>): Promise<number> {
-    return check(`configure ${name}`, await super.alterTopic(name, values));
-  }
-
   override async deleteTopic(name: string): Promise<number> {
     return check(`delete ${name}`, await super.deleteTopic(name));
   }

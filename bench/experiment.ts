@@ -24,10 +24,12 @@ export interface Measure {
   readonly row: number;
   readonly metric: string;
   readonly unit: string;
-  /** Absent for a figure that only explains another one. */
+  /** A figure beyond this bound needs a `limit`. The pages do not show the bound. */
   readonly target?: Target;
-  /** Reason why Caudal misses the target, as a profile shows. The report prints it only when the target is missed. */
+  /** The cause of Caudal's figure. The report prints it if Kafka leads, or if the figure is beyond its target. */
   readonly limit?: string;
+  /** The figure describes the run, so no product leads in it. */
+  readonly isContext?: boolean;
   /** Only Caudal is measured. */
   readonly oursOnly?: boolean;
 }
@@ -48,7 +50,7 @@ export interface Reading {
 export interface Size {
   readonly seconds: number;
   readonly bytesMax: number;
-  /** Factor for the number of groups, members, commits and restarts: 1, or less for a smoke test of the harness. */
+  /** Factor for sizes, counts and waits: 1, or less for a smoke test of the harness. */
   readonly share: number;
 }
 
@@ -59,20 +61,14 @@ export interface Experiment {
   /** Tells which side syncs to disk. `regimeWords` of report.ts has the values. */
   readonly regime: string;
   readonly measures: readonly Measure[];
-  /** The server that takes the place of Apache Kafka. */
-  readonly peer?: string;
   /** True: the experiment uses the long-lived, warmed-up brokers of the sides. False: it starts its own brokers. */
   readonly usesSharedBrokers: boolean;
   /** True: the experiment uses the long-lived, warmed-up clusters of the sides. */
   readonly usesSharedClusters?: boolean;
-  /** True: the brokers that the experiment starts serve all its runs. So they are warmed up like the shared ones. */
-  readonly keepsOwnBrokers?: boolean;
   /** The key of the figure that shows when Kafka is warm. Default: the first. */
   readonly warmKey?: string;
   /** Maximum number of pairs, for an experiment that takes long. */
   readonly pairsMax?: number;
-  /** Factor for the number of pairs, for an experiment whose target is about the worst of them. */
-  readonly pairsFactor?: number;
   /** Begin with pairs that are not counted: on long-lived brokers until Kafka is warm, and otherwise one. Default: true. */
   readonly warmUp?: boolean;
   run(side: Side, size: Size): Promise<Reading>;

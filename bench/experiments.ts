@@ -1,83 +1,39 @@
-/**
- * All experiments in the order of their run: first those on the shared, warmed-up brokers, then those with brokers of their own.
- */
+/** All experiments in the order of their run: on the shared clusters, on the shared brokers, and with brokers of their own. */
 import { agedLimited } from './aged/limited.ts';
-import { powerCuts } from './aged/power-cut.ts';
+import { powerCut } from './aged/power-cut.ts';
 import { agedStarts } from './aged/starts.ts';
-import { firstRead } from './costs/first-read.ts';
-import { writeCosts } from './costs/writes.ts';
 import type { Experiment } from './experiment.ts';
-import { neighbours } from './neighbours/rows.ts';
-import { unsyncedReplay } from './neighbours/unsynced-replay.ts';
 import type { Options } from './options.ts';
 import { accidents } from './rows/accidents.ts';
-import { brokerCount } from './rows/broker-count.ts';
-import { bucketReaders } from './rows/bucket-readers.ts';
 import { catchUp } from './rows/catch-up.ts';
-import { clusterFailures } from './rows/cluster-failures.ts';
-import { clusterFootprint } from './rows/cluster-footprint.ts';
-import { compaction } from './rows/compaction.ts';
-import { durable } from './rows/durable.ts';
+import { failover } from './rows/failover.ts';
 import { fetch } from './rows/fetch.ts';
-import { groupRows } from './rows/groups.ts';
-import { latency } from './rows/latency.ts';
-import { longTurns } from './rows/long-turns.ts';
-import { manyPartitions } from './rows/many-partitions.ts';
-import { mirrorRows } from './rows/mirror.ts';
-import { oldClients } from './rows/old-clients.ts';
-import { offsets } from './rows/offsets.ts';
-import { perCoreOfOneBroker, perCoreOfThreeBrokers } from './rows/per-core.ts';
-import { perfTests } from './rows/perf-test.ts';
-import { performanceLevels } from './rows/performance-level.ts';
-import { registryRows } from './rows/registry.ts';
-import { replacedBroker } from './rows/replaced-broker.ts';
+import { firstRead } from './rows/first-read.ts';
+import { limitedVolume } from './rows/limited-volume.ts';
 import { replicated } from './rows/replicated.ts';
-import { restore } from './rows/restore.ts';
-import { shareGroups } from './rows/share.ts';
 import { sickBroker } from './rows/sick-broker.ts';
+import { singleWrites } from './rows/single-writes.ts';
 import { start } from './rows/start.ts';
-import { tls } from './rows/tls.ts';
-import { volumeRows } from './volumes/rows.ts';
-import { manyCopies } from './points/many-copies.ts';
+import { unsyncedReplay } from './rows/unsynced-replay.ts';
+import { writeCosts } from './rows/writes.ts';
 
 export const experiments: readonly Experiment[] = [
-  latency,
-  durable,
+  replicated,
+  catchUp,
+  // Its kills make a JVM cold, so it is the last one on the shared clusters.
+  failover,
+  singleWrites,
   fetch,
   writeCosts,
   unsyncedReplay,
-  perCoreOfOneBroker,
   start,
   firstRead,
-  volumeRows,
+  limitedVolume,
   agedStarts,
   agedLimited,
-  powerCuts,
-  longTurns,
-  groupRows,
-  compaction,
-  offsets,
-  replicated,
-  perCoreOfThreeBrokers,
-  catchUp,
-  perfTests,
-  clusterFailures,
+  powerCut,
   sickBroker,
   accidents,
-  clusterFootprint,
-  brokerCount,
-  manyPartitions,
-  replacedBroker,
-  bucketReaders,
-  restore,
-  manyCopies,
-  shareGroups,
-  performanceLevels,
-  oldClients,
-  registryRows,
-  mirrorRows,
-  neighbours,
-  tls,
 ].flat();
 
 /** Applies the options ROWS and ONLY. */

@@ -14,7 +14,7 @@ function result(unit: string, theirs: number, ours: number, pairs = [ours / thei
 test('a higher rate leads, and a lower time or size', () => {
   assert.equal(leadOf(result('MB/s', 10, 20)), 'Caudal, by a factor of 2');
   assert.equal(leadOf(result('MB/s', 30, 20)), 'Kafka, by a factor of 1.5');
-  assert.equal(leadOf(result('ms', 10, 20), 'MirrorMaker 2'), 'MirrorMaker, by a factor of 2');
+  assert.equal(leadOf(result('ms', 10, 20)), 'Kafka, by a factor of 2');
   assert.equal(leadOf(result('MB', 30, 10)), 'Caudal, by a factor of 3');
   assert.equal(leadOf(result('MB/s', 100, 101)), 'About level');
 });

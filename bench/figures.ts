@@ -26,20 +26,24 @@ export function amountsOf({ measure, theirs, ours }: MeasureResult): { theirs?: 
 
 /** Caudal's figure divided by the other one. Undefined if only Caudal is measured. */
 export function quotientOf({ theirs, ours }: MeasureResult): number | undefined {
-  return theirs && ours && shown(ours.median) / shown(theirs.median);
+  if (theirs === undefined || ours === undefined) return undefined;
+  return ours.median === theirs.median ? 1 : shown(ours.median) / shown(theirs.median);
 }
+
+export const hasLead = ({ measure, ratio }: MeasureResult): boolean =>
+  ratio !== undefined && measure.isContext !== true;
 
 /** Doubt counts against Caudal: the other side leads if its median is better, and Caudal only if it won every pair of runs. */
 export function leaderOf(result: MeasureResult): Leader {
   const quotient = quotientOf(result);
-  if (quotient === undefined || result.ratio === undefined) return 'neither';
+  if (quotient === undefined || !hasLead(result)) return 'neither';
   const isHigherBetter = isRate(result.measure.unit);
   if (isHigherBetter ? quotient < 1 : quotient > 1) return 'theirs';
-  return (isHigherBetter ? result.ratio.min > 1 : result.ratio.max < 1) ? 'ours' : 'neither';
+  return (isHigherBetter ? result.ratio!.min > 1 : result.ratio!.max < 1) ? 'ours' : 'neither';
 }
 
 /** The larger figure divided by the smaller one. */
-export function factorOf(result: MeasureResult): string {
+function factorOf(result: MeasureResult): string {
   const quotient = quotientOf(result);
   if (quotient === undefined) throw new Error(`${result.measure.key} has no figure to compare with`);
   return figure(Math.max(quotient, 1 / quotient), 2);
@@ -53,12 +57,12 @@ export function pairFactorsOf(result: MeasureResult): string {
 }
 
 /** For example "Kafka, by a factor of 1.5". The words fit rates, pauses and sizes alike. */
-export function leadOf(result: MeasureResult, peer: string = 'Kafka'): string {
+export function leadOf(result: MeasureResult): string {
   const leader = leaderOf(result);
   const factor = factorOf(result);
   if (factor === '1') return 'About level';
   if (leader === 'neither') return 'Unclear: Caudal did not win every run';
-  const name = leader === 'ours' ? 'Caudal' : peer.replace(/^Apache /, '').split(' ')[0];
+  const name = leader === 'ours' ? 'Caudal' : 'Kafka';
   return quotientOf(result) === 0 ? `${name}` : `${name}, by a factor of ${factor}`;
 }
 

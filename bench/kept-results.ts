@@ -1,11 +1,9 @@
 /**
- * Stores the latest result of each experiment, with the machine of the measurement. Results of Apache Kafka against Caudal are
- * committed as bench/results.json. So single rows can be measured again in any checkout, and the pages keep the others.
- * Results of other pairs of sides stay in build/bench.
+ * Stores the results of Apache Kafka against Caudal in bench/results.json. All of them are from one machine and one commit.
  *
  * The report takes only figures from there. Descriptions, targets and limits come from the code of the rows.
  */
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Experiment, Measure } from './experiment.ts';
@@ -20,9 +18,10 @@ export const scratchFolder: string = join(here, '../build/bench');
 
 const labels = { kafka: 'Apache Kafka 4.4', caudal: 'Caudal' } as const;
 
+const resultsFile = join(here, 'results.json');
+
 export interface StoredResults {
-  /** Facts about each machine, by its processor. */
-  readonly machines: Readonly<Record<string, readonly string[]>>;
+  readonly machine: readonly string[];
   readonly results: readonly ExperimentResult[];
 }
 
@@ -31,39 +30,29 @@ type Sides = Options['sides'];
 /** The sides whose results are committed, and shown in the README and the pages. */
 export const committedSides: Sides = { theirs: 'kafka', ours: 'caudal' };
 
-export function isCommitted({ theirs, ours }: Sides): boolean {
-  return theirs === committedSides.theirs && ours === committedSides.ours;
+export const readKept = async (): Promise<StoredResults> =>
+  JSON.parse(await readFile(resultsFile, 'utf8')) as StoredResults;
+
+export const keep = (kept: StoredResults): Promise<void> =>
+  writeFile(resultsFile, `${JSON.stringify(kept, undefined, 2)}\n`);
+
+/** A full run replaces the stored results. Single rows join them only on the same machine and commit. */
+export function storageOf(
+  { sides, share, rows, only }: Options,
+  stored: StoredResults,
+  { machine, commit }: { machine: readonly string[]; commit: string },
+): 'replace' | 'join' | 'scratch' {
+  if (sides.theirs !== committedSides.theirs || sides.ours !== committedSides.ours || share < 1)
+    return 'scratch';
+  if (rows === undefined && only === undefined) return 'replace';
+  const isSameMachine = stored.machine.join() === machine.join();
+  return isSameMachine && stored.results.every((result) => result.commit === commit) ? 'join' : 'scratch';
 }
 
-/** Paths of the stored figures and of the report that follows a running benchmark, for this pair of sides. */
-export function keptFiles(sides: Sides): { readonly figures: string; readonly report: string } {
-  const scratch = join(scratchFolder, `${sides.theirs}-${sides.ours}`);
-  return {
-    figures: isCommitted(sides) ? join(here, 'results.json') : `${scratch}.json`,
-    report: `${scratch}.md`,
-  };
-}
-
-/** Undefined without stored results. */
-export async function readKept(sides: Sides): Promise<StoredResults | undefined> {
-  const text = await readFile(keptFiles(sides).figures, 'utf8').catch(() => undefined);
-  return text === undefined ? undefined : (JSON.parse(text) as StoredResults);
-}
-
-/** Stores `fresh`, which replaces earlier results of the same experiments. */
-export async function keep(sides: Sides, fresh: StoredResults): Promise<StoredResults> {
-  const kept = merged(await readKept(sides), fresh);
-  await mkdir(scratchFolder, { recursive: true });
-  await writeFile(keptFiles(sides).figures, `${JSON.stringify(kept, undefined, 2)}\n`);
-  return kept;
-}
-
-export function merged(before: StoredResults | undefined, fresh: StoredResults): StoredResults {
-  const latest = new Map(
-    [...(before?.results ?? []), ...fresh.results].map((result) => [result.name, result]),
-  );
-  const results = experiments.flatMap(({ name }) => latest.get(name) ?? []);
-  return { machines: { ...before?.machines, ...fresh.machines }, results };
+/** `fresh` replaces an earlier result of its experiment. */
+export function withResult({ machine, results }: StoredResults, fresh: ExperimentResult): StoredResults {
+  const latest = new Map([...results, fresh].map((result) => [result.name, result]));
+  return { machine, results: experiments.flatMap(({ name }) => latest.get(name) ?? []) };
 }
 
 /** All results, with the descriptions of the code. */

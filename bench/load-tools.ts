@@ -10,17 +10,15 @@ import { mkdir, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { installPackage } from '../test/support/programs/debian-package.ts';
 import { adopt, mustRun } from '../test/support/process.ts';
 
 const here = dirname(fileURLToPath(import.meta.url));
 const sourceFolder = join(here, 'load');
 const binaryFolder = join(here, '../build/load');
 
-export type LoadTool = 'produce' | 'commits' | 'groups' | 'fetch';
+export type LoadTool = 'produce' | 'fetch';
 
 interface ToolOptions {
-  readonly tls?: boolean;
   /** The tool runs only on a core that nothing else needs, so that it delays others as little as a client on another machine. */
   readonly isBackground?: boolean;
 }
@@ -34,16 +32,10 @@ export interface ProduceLoad extends ToolOptions {
   readonly depth?: number;
   readonly connections?: number;
   readonly acks?: 1 | -1;
-  /** Number of distinct record keys, used in turn. Without it records have no key. Allowed with one partition only. */
-  readonly keys?: number;
-  /** Each value begins with this id of a schema registry. */
-  readonly schemaId?: number;
   /** Requests per second of an open-loop load. */
   readonly rate?: number;
   readonly seconds?: number;
   readonly maxBytes?: number;
-  /** Sends Produce v2 with messages in format 1, as a client of Kafka 0.10 does. */
-  readonly old?: boolean;
 }
 
 export interface ProduceFigures {
@@ -67,8 +59,6 @@ export interface FetchLoad extends ToolOptions {
   readonly maxBytes?: number;
   readonly seconds?: number;
   readonly loop?: boolean;
-  /** Sends Fetch v3, as a client of Kafka 0.10 does. */
-  readonly old?: boolean;
 }
 
 export interface FetchFigures {
@@ -83,59 +73,25 @@ export interface FetchFigures {
   readonly clientCpu: number;
 }
 
-export interface CommitLoad {
-  readonly topic: string;
-  readonly groups?: number;
-  readonly partitions?: number;
-  readonly partitionsPerRequest?: number;
-  readonly depth?: number;
-  readonly connections?: number;
-  readonly seconds?: number;
-  readonly maxRequests?: number;
-}
-
-export type CommitFigures = Pick<
-  ProduceFigures,
-  'seconds' | 'requests' | 'requestsPerSecond' | 'p50Us' | 'p99Us' | 'clientCpu'
-> & { readonly commitsPerSecond: number };
-
-export interface GroupLoad {
-  readonly prefix: string;
-  readonly groups?: number;
-  readonly members?: number;
-  readonly heartbeatMs?: number;
-  readonly seconds?: number;
-}
-
-export interface GroupFigures {
-  readonly assignedMs: number;
-  readonly joins: number;
-  readonly heartbeats: number;
-  readonly generations: number;
-  readonly clientCpu: number;
-}
-
 /** Loads that begin together share one run of the compiler. A program cannot start while its file is being written. */
 const builds = new Map<string, Promise<string>>();
 
 /** Returns the path of a tool. Compiles it first when a source file is newer. */
-export function loadTool(name: LoadTool, tls: boolean = false): Promise<string> {
-  const binary = join(binaryFolder, tls ? `${name}-tls` : name);
-  const built = builds.get(binary) ?? build(name, tls, binary);
+export function loadTool(name: LoadTool): Promise<string> {
+  const binary = join(binaryFolder, name);
+  const built = builds.get(binary) ?? build(name, binary);
   builds.set(binary, built);
   return built;
 }
 
-async function build(name: LoadTool, tls: boolean, binary: string): Promise<string> {
+async function build(name: LoadTool, binary: string): Promise<string> {
   const sources = (await readdir(sourceFolder)).map((file) => join(sourceFolder, file));
   const newest = Math.max(...(await Promise.all(sources.map(async (file) => (await stat(file)).mtimeMs))));
   const built = await stat(binary).catch(() => undefined);
   if (built === undefined || built.mtimeMs < newest) {
     await mkdir(binaryFolder, { recursive: true });
-    const libraries = tls ? ['-DWITH_TLS', '-lssl'] : [];
-    if (tls) await installPackage('libssl-dev', ['test', '-e', '/usr/include/openssl/ssl.h']);
     const flags = ['-O2', '-Wall', '-Wextra', '-o', binary, join(sourceFolder, `${name}.c`)];
-    await mustRun('cc', [...flags, ...libraries]);
+    await mustRun('cc', flags);
   }
   return binary;
 }
@@ -165,34 +121,6 @@ export async function fetchLoad(port: number, load: FetchLoad): Promise<FetchFig
   return (await runTool('fetch', { port, ...load })) as FetchFigures;
 }
 
-export async function commitLoad(port: number, load: CommitLoad): Promise<CommitFigures> {
-  return (await runTool('commits', { port, ...load })) as CommitFigures;
-}
-
-/** Returns when every group is stable. The connections of the members are closed by then. */
-export async function groupLoad(port: number, load: GroupLoad): Promise<GroupFigures> {
-  return (await runTool('groups', { port, ...load })) as GroupFigures;
-}
-
-/** Calls `use` while the groups are stable and their members send heartbeats. */
-export async function withGroups<Result>(
-  port: number,
-  load: GroupLoad,
-  use: () => Promise<Result>,
-): Promise<Result> {
-  const flags = flagsOf({ port, ...load, hold: true });
-  const child = adopt(spawn(await loadTool('groups'), flags, { stdio: ['pipe', 'pipe', 'inherit'] }));
-  const ended = once(child, 'exit') as Promise<[number | null]>;
-  const [line] = await firstLine(child.stdout);
-  const result = line === undefined ? undefined : await use();
-  child.stdin?.end();
-  const [code] = await ended;
-  if (code !== 0 || result === undefined) {
-    throw new Error(`groups ended with ${code}`);
-  }
-  return result;
-}
-
 async function firstLine(stream: NodeJS.ReadableStream | null): Promise<string[]> {
   if (stream !== null) {
     for await (const line of createInterface({ input: stream })) {
@@ -212,8 +140,8 @@ function flagsOf(flags: object): string[] {
 }
 
 async function runTool(name: LoadTool, flags: object): Promise<unknown> {
-  const { tls, isBackground, ...others } = flags as ToolOptions;
-  const tool = await loadTool(name, tls);
+  const { isBackground, ...others } = flags as ToolOptions;
+  const tool = await loadTool(name);
   return isBackground === true ? figuresOf('chrt', others, ['--idle', '0', tool]) : figuresOf(tool, others);
 }
 

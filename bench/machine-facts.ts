@@ -1,8 +1,9 @@
-/** Facts about the machine, stored with the results. */
+/** Facts about the machine and the code, stored with the results. */
 import { readFile } from 'node:fs/promises';
 import { cpus, release, totalmem } from 'node:os';
 import { kafkaVersion } from '../test/support/programs/java.ts';
-import { run } from '../test/support/process.ts';
+import { mustRun, run } from '../test/support/process.ts';
+import { root } from '../test/support/repository.ts';
 
 export async function machineFacts(): Promise<readonly string[]> {
   const java = await run('java', ['-version']).catch(() => undefined);
@@ -12,6 +13,13 @@ export async function machineFacts(): Promise<readonly string[]> {
     `${system ?? 'Linux'}, kernel ${release()}`,
     `Node ${process.versions.node}; ${java?.stderr.split('\n')[0] ?? 'no Java'}; Apache Kafka ${kafkaVersion}, heap 1 GB`,
   ];
+}
+
+/** The last commit that changed the measured program. A change of a page or of the benchmark does not count. */
+export async function productCommit(): Promise<string> {
+  const paths = ['bin', 'broker', 'cli', 'client', 'common', 'package-lock.json', 'scripts/build.ts'];
+  const log = await mustRun('git', ['-C', root, 'log', '-1', '--format=%H', '--', ...paths]);
+  return log.stdout.toString().slice(0, 9);
 }
 
 export function processorName(): string {

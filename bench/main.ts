@@ -1,19 +1,24 @@
 /**
  * `make bench`: measures Apache Kafka 4.4 and Caudal on loopback, row by row, and then writes the figures into the pages.
  *
- * The result of each experiment is stored in bench/results.json at once. So single rows can be measured again, and an interrupted
- * run keeps its results. When an experiment fails, its name is printed and its old result stays.
+ * Each result is stored at once, so an interrupted run keeps its results. When an experiment fails, the others still run.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { mustRun } from '../test/support/process.ts';
+import { join } from 'node:path';
 import { compareBuilds } from './builds/compare.ts';
 import { experiments, selected } from './experiments.ts';
-import { figure, leadOf } from './figures.ts';
-import { isCommitted, keep, keptFiles, readKept, reportOf, scratchFolder } from './kept-results.ts';
-import { machineFacts } from './machine-facts.ts';
+import { figure, hasLead, leadOf } from './figures.ts';
+import {
+  keep,
+  readKept,
+  reportOf,
+  scratchFolder,
+  storageOf,
+  type StoredResults,
+  withResult,
+} from './kept-results.ts';
+import { machineFacts, productCommit } from './machine-facts.ts';
 import { type Options, parseOptions } from './options.ts';
 import { writePages } from './pages/pages.ts';
 import { type ExperimentResult, runPairs } from './pair-runner.ts';
@@ -22,7 +27,6 @@ import { machineCounters } from './process-facts.ts';
 import { Side } from './side.ts';
 import { warmUp } from './warm-up.ts';
 
-const here = dirname(fileURLToPath(import.meta.url));
 /** Load average above which other processes disturb the measurement. */
 const busyLoad = 1;
 
@@ -36,10 +40,7 @@ export async function runExperiments(
   say: (text: string) => void,
   onResult: (result: ExperimentResult) => Promise<void> = async () => undefined,
 ): Promise<{ measured: ExperimentResult[]; failed: string[] }> {
-  const commit = (await mustRun('git', ['-C', here, 'rev-parse', '--short', 'HEAD'])).stdout
-    .toString()
-    .trim();
-  const runStartedAt = new Date().toISOString();
+  const commit = await productCommit();
   const warm = (broker: Parameters<typeof warmUp>[0]): Promise<void> => warmUp(broker, options.warmSeconds);
   const theirs = new Side({ kind: options.sides.theirs, ours: false, warm });
   const ours = new Side({ kind: options.sides.ours, ours: true, warm });
@@ -66,7 +67,6 @@ export async function runExperiments(
           size,
           warmsFully,
           commit,
-          runStartedAt,
           progress: say,
         });
         measured.push(result);
@@ -91,19 +91,10 @@ function summary(result: ExperimentResult): string {
     const sides = [one.theirs, one.ours].map((side) => (side === undefined ? '-' : figure(side.median)));
     const reached = isReached(one);
     const verdict = reached === undefined ? '' : reached ? ', reached' : ', target missed';
-    const lead = one.ratio === undefined ? '' : ` (${leadOf(one, result.peer)}${verdict})`;
+    const lead = hasLead(one) ? ` (${leadOf(one)}${verdict})` : verdict;
     return `${one.measure.row} ${one.measure.metric}: ${sides.join(' / ')} ${one.measure.unit}${lead}`;
   });
   return `  ${parts.join('; ')}`;
-}
-
-/** Returns a function that stores a result and writes the report again. */
-async function reporting({ sides }: Options): Promise<(result: ExperimentResult) => Promise<void>> {
-  const machine = await machineFacts();
-  return async (result) => {
-    const kept = await keep(sides, { machines: { [result.processor]: machine }, results: [result] });
-    await writeFile(keptFiles(sides).report, reportOf(sides, kept));
-  };
 }
 
 /** Puts data folders beside the checkout, because /tmp may be in memory. They are deleted when this process exits. */
@@ -118,15 +109,23 @@ function workOnOwnDisk(): void {
 }
 
 async function measureAndStore(options: Options): Promise<void> {
-  const { failed } = await runExperiments(options, progress, await reporting(options));
-  progress(`results are in ${keptFiles(options.sides).report}`);
+  const machine = await machineFacts();
+  const stored = await readKept();
+  const storage = storageOf(options, stored, { machine, commit: await productCommit() });
+  const report = join(scratchFolder, 'report.md');
+  progress(`results go to ${report}, ${storage === 'scratch' ? 'but not' : 'and'} to bench/results.json`);
+  let kept: StoredResults = storage === 'join' ? stored : { machine, results: [] };
+  const { failed } = await runExperiments(options, progress, async (result) => {
+    kept = withResult(kept, result);
+    if (storage !== 'scratch') await keep(kept);
+    await writeFile(report, reportOf(options.sides, kept));
+  });
   if (failed.length > 0) {
     progress(`experiments without a result: ${failed.join('; ')}`);
     process.exitCode = 1;
+  } else if (storage !== 'scratch') {
+    await writePages(kept);
   }
-  // The pages come last, because they are refused if a new figure contradicts their words. That must not fail an experiment.
-  const kept = await readKept(options.sides);
-  if (kept !== undefined && isCommitted(options.sides)) await writePages(kept);
 }
 
 if (import.meta.main) {

@@ -1,12 +1,12 @@
 /**
  * Options of `make bench`, from the environment or from `KEY=value` arguments:
  * - ROWS=10,14: rows of docs/internals/benchmarks.md; default: all
- * - ONLY=quarter,erased: of these rows, only the experiments whose name contains one of these words
- * - PAIRS=5: number of counted pairs
- * - SECONDS=3: duration of each run
+ * - ONLY=ten,durable: of these rows, only the experiments whose name contains one of these words
+ * - PAIRS=3: number of counted pairs
+ * - SECONDS=2: duration of each run
  * - BYTES=1.5e9: maximum number of bytes that one run writes
  * - WARM=30: seconds of mixed load for a new long-lived broker. Each row then warms it up with its own load
- * - SHARE=1: factor for the number of groups, members, commits and restarts; less than 1 only for smoke tests
+ * - SHARE=1: factor for sizes, counts and waits; less than 1 only for smoke tests
  * - SIDES=kafka,caudal: the brokers to compare, theirs first
  *
  * A comparison of two builds of Caudal has the defaults SECONDS=1 and WARM=2, and stores nothing:
@@ -78,8 +78,8 @@ export function parseOptions(
     ...(builds === undefined ? {} : { builds }),
     ...(rows === undefined ? {} : { rows: new Set(rows) }),
     ...(only === undefined ? {} : { only }),
-    pairs: positive('PAIRS', values.get('PAIRS') ?? '5'),
-    seconds: positive('SECONDS', values.get('SECONDS') ?? (builds === undefined ? '3' : '1')),
+    pairs: positive('PAIRS', values.get('PAIRS') ?? '3'),
+    seconds: positive('SECONDS', values.get('SECONDS') ?? (builds === undefined ? '2' : '1')),
     bytesMax: positive('BYTES', values.get('BYTES') ?? '1.5e9'),
     warmSeconds: positive('WARM', values.get('WARM') ?? (builds === undefined ? '30' : '2')),
     share: Math.min(1, positive('SHARE', values.get('SHARE') ?? '1')),

@@ -5,8 +5,12 @@ import type { Experiment } from './experiment.ts';
 import { runPairs } from './pair-runner.ts';
 import type { Side } from './side.ts';
 
-test('the counted pairs wait for what follows the warm-up, in which Caudal has every fourth run', async () => {
-  const side = (ours: boolean): Side => ({ ours, shared: async (): Promise<unknown> => undefined }) as Side;
+function side(ours: boolean): Side {
+  const broker = {};
+  return { ours, shared: async (): Promise<unknown> => broker } as Side;
+}
+
+test('Caudal has every fourth run of a warm-up, whose minimum counts once for each JVM', async () => {
   let order = '';
   const experiment: Experiment = {
     name: 'any',
@@ -23,15 +27,21 @@ test('the counted pairs wait for what follows the warm-up, in which Caudal has e
       order += ' pause ';
     },
   };
-  await runPairs(experiment, {
-    theirs: side(false),
+  const options = {
     ours: side(true),
     pairs: 2,
     size: { seconds: 1, bytesMax: 1, share: 1 },
     warmsFully: true,
     commit: 'any',
-    runStartedAt: 'any',
     progress: () => {},
-  });
-  assert.equal(order, 'kkkkckkkkckkkkc pause kckc');
+  };
+  const orderWith = async (theirs: Side): Promise<string> => {
+    order = '';
+    await runPairs(experiment, { ...options, theirs });
+    return order;
+  };
+  const kafka = side(false);
+  assert.equal(await orderWith(kafka), 'kkkkckkkkckkkkc pause kckc');
+  assert.equal(await orderWith(kafka), 'kkkkckk pause kckc');
+  assert.equal(await orderWith(side(false)), 'kkkkckkkkckkkkc pause kckc');
 });

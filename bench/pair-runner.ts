@@ -24,7 +24,6 @@ export interface ExperimentResult {
   readonly name: string;
   readonly how: string;
   readonly regime: string;
-  readonly peer?: string;
   readonly pairs: number;
   /** The runs of this load after which Kafka's figure had stopped improving. Absent after a warm-up of fixed length. */
   readonly warmUpRuns?: number;
@@ -36,8 +35,6 @@ export interface ExperimentResult {
   readonly freeBytesBefore: number;
   readonly freeBytesAfter: number;
   readonly measuredAt: string;
-  /** The same for all results of one `make bench`. Old results lack it. */
-  readonly runStartedAt?: string;
   readonly processor: string;
   readonly commit: string;
 }
@@ -50,7 +47,6 @@ export interface PairOptions {
   /** False for a smoke test, which has one pair that is not counted. */
   readonly warmsFully: boolean;
   readonly commit: string;
-  readonly runStartedAt: string;
   readonly progress: (text: string) => void;
 }
 
@@ -60,7 +56,7 @@ interface Pair {
 }
 
 export async function runPairs(experiment: Experiment, options: PairOptions): Promise<ExperimentResult> {
-  const pairs = Math.min(options.pairs * (experiment.pairsFactor ?? 1), experiment.pairsMax ?? Infinity);
+  const pairs = Math.min(options.pairs, experiment.pairsMax ?? Infinity);
   const before = await machineCounters();
   const started = performance.now();
   const counted: Pair[] = [];
@@ -91,7 +87,6 @@ export async function runPairs(experiment: Experiment, options: PairOptions): Pr
     name: experiment.name,
     how: experiment.how,
     regime: experiment.regime,
-    ...(experiment.peer === undefined ? {} : { peer: experiment.peer }),
     pairs,
     ...(warmUpRuns === undefined ? {} : { warmUpRuns }),
     results: experiment.measures.map((measure) => resultOf(measure, counted)),
@@ -102,11 +97,13 @@ export async function runPairs(experiment: Experiment, options: PairOptions): Pr
     freeBytesBefore: before.freeBytes,
     freeBytesAfter: after.freeBytes,
     measuredAt: new Date().toISOString(),
-    runStartedAt: options.runStartedAt,
     processor: processorName(),
     commit: options.commit,
   };
 }
+
+/** By the long-lived broker or cluster of Kafka. One that replaces it begins at zero. */
+const warmUpRunsSoFar = new WeakMap<object, number>();
 
 /** Repeats the load on long-lived brokers until Kafka's figure no longer improves, and returns the number of its runs. */
 async function runUncountedPairs(experiment: Experiment, options: PairOptions): Promise<number | undefined> {
@@ -115,21 +112,19 @@ async function runUncountedPairs(experiment: Experiment, options: PairOptions): 
     unit,
     oursOnly = false,
   } = experiment.measures.find((measure) => measure.key === experiment.warmKey) ?? experiment.measures[0]!;
-  const hasLongLivedBrokers =
-    experiment.usesSharedBrokers ||
-    experiment.usesSharedClusters === true ||
-    experiment.keepsOwnBrokers === true;
+  const hasLongLivedBrokers = experiment.usesSharedBrokers || experiment.usesSharedClusters === true;
   if (!options.warmsFully || !hasLongLivedBrokers || oursOnly) {
     await onePair(experiment, options);
     return undefined;
   }
   const figures: number[] = [];
-  const runsMinOfBroker = experiment.usesSharedBrokers ? brokerWarmUpRunsMin : 0;
-  const runsMin = experiment.usesSharedClusters === true ? clusterWarmUpRunsMin : runsMinOfBroker;
+  const jvms = await (experiment.usesSharedBrokers ? options.theirs.shared() : options.theirs.cluster());
+  const earlierRuns = warmUpRunsSoFar.get(jvms) ?? 0;
+  const runsMin = (experiment.usesSharedBrokers ? brokerWarmUpRunsMin : clusterWarmUpRunsMin) - earlierRuns;
   while (figures.length < runsMin || !hasStoppedImproving(figures, isRate(unit) ? 'higher' : 'lower')) {
     if (figures.length === warmUpRunsMax) throw new Error(`Kafka still gets faster: ${figures.join(', ')}`);
     // V8 is warm much sooner, so the time goes to the JVM.
-    if (experiment.usesSharedBrokers && figures.length % 4 !== 3) {
+    if (figures.length % 4 !== 3) {
       const reading = await experiment.run(options.theirs, options.size);
       await reading.cleanUp?.();
       figures.push(reading.figures[key]!);
@@ -137,6 +132,7 @@ async function runUncountedPairs(experiment: Experiment, options: PairOptions): 
       figures.push((await onePair(experiment, options)).theirs.figures[key]!);
     }
   }
+  warmUpRunsSoFar.set(jvms, earlierRuns + figures.length);
   options.progress(
     `${experiment.name}: Kafka is warm after ${figures.map((one) => Number(one.toPrecision(3))).join('; ')} ${unit}`,
   );
@@ -168,7 +164,9 @@ export function resultOf(measure: Measure, pairs: readonly Pair[]): MeasureResul
   if (ours.length === 0 || measure.oursOnly === true) {
     return ours.length === 0 ? { measure } : { measure, ours: spreadOf(ours) };
   }
-  const ratio = spreadOf(ours.map((value, index) => value / (theirs[index] ?? Number.NaN)));
+  const ratios = ours.map((value, index) => (value === theirs[index] ? 1 : value / theirs[index]!));
+  // A count of Kafka can be zero, and JSON has no infinity.
+  const ratio = spreadOf(ratios.map((one) => Math.min(one, Number.MAX_SAFE_INTEGER)));
   return { measure, theirs: spreadOf(theirs), ours: spreadOf(ours), ratio };
 }
 

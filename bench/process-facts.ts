@@ -13,11 +13,6 @@ export const cpuSecondsOf = (...pids: readonly number[]): Promise<number> => sum
 /** Resident memory of these processes together, in bytes. */
 export const residentBytesOf = (...pids: readonly number[]): Promise<number> => sumOf(pids, residentBytes);
 
-/** The most resident memory that this process ever had, in bytes. */
-export async function peakResidentBytesOf(pid: number): Promise<number> {
-  return kilobytes(await readFile(`/proc/${pid}/status`, 'utf8'), 'VmHWM') * 1024;
-}
-
 export interface ProcessCosts {
   /** Of all threads. */
   readonly cpuSeconds: number;

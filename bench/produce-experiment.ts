@@ -74,3 +74,4 @@ export function produceExperiment(options: ProduceExperiment): Experiment {
 
 /** Batch of about 16 KB: 150 records of 100 bytes. */
 export const batchOf16Kilobytes = { recordBytes: 100, recordsPerBatch: 150 } as const;
+export const batchOf256Kilobytes = { recordBytes: 1024, recordsPerBatch: 250 } as const;

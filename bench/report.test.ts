@@ -1,33 +1,40 @@
-/** Tests that the report explains every missed target, and takes metric names and targets from the code. */
+/** Tests that the report has one machine and commit, explains weak figures, and takes metric names and targets from the code. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { experiments } from './experiments.ts';
-import { type StoredResults, merged, readKept, reportOf } from './kept-results.ts';
+import { readKept, reportOf, shownResults, storageOf } from './kept-results.ts';
+import { parseOptions } from './options.ts';
 import type { ExperimentResult } from './pair-runner.ts';
-import { isReached, renderReport } from './report.ts';
+import { isReached, needsCause, renderReport } from './report.ts';
 
 const sides = { theirs: 'kafka', ours: 'caudal' } as const;
 const one = (median: number) => ({ min: median, median, max: median });
-
-async function committed(): Promise<StoredResults> {
-  const kept = await readKept(sides);
-  assert.ok(kept !== undefined);
-  return kept;
-}
 
 test('every measure has a unique key', () => {
   const keys = experiments.flatMap(({ measures }) => measures.map(({ key }) => key));
   assert.deepEqual([...new Set(keys)], keys);
 });
 
-test('the report states a reason for each missed target', async () => {
-  const report = reportOf(sides, await committed());
-  assert.match(report, /misses its target/);
-  assert.deepEqual(report.match(/.*not yet profiled/g), null, 'add a limit in bench/rows');
+test('each experiment has a stored result, and all are from one machine and one commit', async () => {
+  const { results } = await readKept();
+  assert.deepEqual(
+    results.map(({ name }) => name).toSorted(),
+    experiments.map(({ name }) => name).toSorted(),
+  );
+  assert.equal(new Set(results.map(({ processor, commit }) => `${processor} ${commit}`)).size, 1);
+});
+
+test('a figure has a cause if Kafka leads in it, or if it is beyond its target', async () => {
+  const weak = shownResults(await readKept()).flatMap(({ results }) => results.filter(needsCause));
+  const unexplained = weak.filter(({ measure }) => measure.limit === undefined);
+  assert.deepEqual(
+    unexplained.map(({ measure }) => measure.key),
+    [],
+  );
 });
 
 test('the report takes descriptions and targets from the rows in the code, not from the stored results', async () => {
-  const kept = await committed();
+  const kept = await readKept();
   const stale = {
     ...kept,
     results: kept.results.map((experiment) => ({
@@ -43,15 +50,16 @@ test('the report takes descriptions and targets from the rows in the code, not f
   assert.equal(reportOf(sides, stale), reportOf(sides, kept));
 });
 
-test('a run on another processor replaces only its own result, and keeps the facts of each machine', async () => {
-  const before = await committed();
-  const fresh = { ...before.results[0]!, processor: 'other' };
-  const after = merged(before, { machines: { other: ['new facts'] }, results: [fresh] });
-  assert.deepEqual(after, {
-    machines: { ...before.machines, other: ['new facts'] },
-    results: before.results.with(0, fresh),
-  });
-  assert.equal(reportOf(sides, after).match(/, on the other, /g)?.length, 1);
+test('single rows join the stored results only on the same machine and commit', () => {
+  const stored = { machine: ['here'], results: [{ commit: 'old' } as ExperimentResult] };
+  const storage = (machine: string, commit: string, ...args: string[]): string =>
+    storageOf(parseOptions(args, {}), stored, { machine: [machine], commit });
+  assert.equal(storage('here', 'old', 'ROWS=5'), 'join');
+  assert.equal(storage('here', 'new', 'ROWS=5'), 'scratch');
+  assert.equal(storage('there', 'old', 'ONLY=ten'), 'scratch');
+  assert.equal(storage('there', 'new'), 'replace');
+  assert.equal(storage('here', 'old', 'SHARE=0.1'), 'scratch');
+  assert.equal(storage('here', 'old', 'SIDES=caudal,caudal'), 'scratch');
 });
 
 test('a target counts the quotient of the medians, as the factor does', () => {
@@ -76,11 +84,11 @@ test('a figure of Caudal alone can have a lower bound', () => {
   assert.equal(isReached({ measure, ours: { min: 1, median: 29, max: 50 } }), false);
 });
 
-test('the report names only the part of a target that is missed', () => {
+test('the report prints the cause of a figure beyond its target', () => {
   const target = { ratio: 'at most', value: 0.1, absoluteAtMost: 1000 } as const;
-  const measure = { key: 'start', row: 1, metric: 'start', unit: 'ms', target };
+  const measure = { key: 'start', row: 1, metric: 'start', unit: 'ms', target, limit: 'The disk.' };
   const results = [{ measure, theirs: one(40_000), ours: one(2000), ratio: one(0.05) }];
   const experiment = { name: 'start', processor: 'any', results } as unknown as ExperimentResult;
   const report = renderReport({ results: [experiment], names: { theirs: 'a', ours: 'b' } });
-  assert.match(report, /by a factor of 20 \| ≤ 1000 ms \|$/m);
+  assert.match(report, /^\*\*Cause\*\* \(start\): The disk\.$/m);
 });

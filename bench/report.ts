@@ -1,9 +1,9 @@
 /**
- * Renders the results in docs/internals/benchmarks.md. Each experiment has one section, with its method, its figures and the reason for
- * a missed target. The other details of a run are only in bench/results.json.
+ * Renders the results in docs/internals/benchmarks.md. Each experiment has one section, with its method, its figures and the cause of
+ * a weak figure. The other details of a run are only in bench/results.json.
  */
 import type { Experiment } from './experiment.ts';
-import { amountsOf, leadOf, markdownTable, pairFactorsOf, processorOf, quotientOf } from './figures.ts';
+import { amountsOf, hasLead, leaderOf, leadOf, markdownTable, pairFactorsOf, quotientOf } from './figures.ts';
 import type { ExperimentResult, MeasureResult } from './pair-runner.ts';
 
 export interface Report {
@@ -31,7 +31,7 @@ export function rowsOf(experiment: Experiment | ExperimentResult): number[] {
 export const isCompared = ({ results }: ExperimentResult): boolean =>
   results.some(({ theirs }) => theirs !== undefined);
 
-function titleOf(experiment: Experiment | ExperimentResult): string {
+export function titleOf(experiment: Experiment | ExperimentResult): string {
   const rows = rowsOf(experiment);
   return `${rows.length === 1 ? 'Row' : 'Rows'} ${rows.join(', ')}: ${experiment.name}`;
 }
@@ -51,7 +51,7 @@ export function renderReport({ results, names, missing = [] }: Report): string {
       methodOf(experiment),
       tableOf(experiment, names),
       `*${conditionsOf(experiment)}*`,
-      ...reasonsOf(experiment),
+      ...causesOf(experiment),
     ]);
   const unmeasured = missing.flatMap((one) => [
     `### ${titleOf(one)}`,
@@ -67,26 +67,25 @@ function methodOf(experiment: ExperimentResult): string {
 }
 
 function conditionsOf(experiment: ExperimentResult): string {
-  const { pairs, warmUpRuns, commit, clientCpu } = experiment;
+  const { pairs, warmUpRuns, clientCpu } = experiment;
   const runs = `${pairs} ${isCompared(experiment) ? 'pair' : 'run'}${pairs === 1 ? '' : 's'}`;
-  const warmUp = warmUpRuns === undefined ? 'without a full warm-up' : `after ${warmUpRuns} to warm up`;
-  const counted = isCompared(experiment) ? `${runs} ${warmUp}` : runs;
+  const warmUp = warmUpRuns === undefined ? '' : ` after ${warmUpRuns} to warm up`;
+  const counted = isCompared(experiment) ? `${runs}${warmUp}` : runs;
   const isClientBound = Math.max(clientCpu?.theirs ?? 0, clientCpu?.ours ?? 0) >= clientBoundCpu;
-  return `${counted}, on the ${processorOf(experiment)}, at commit ${commit}.${isClientBound ? ' The client was the limit.' : ''}`;
+  return `${counted}.${isClientBound ? ' The client was the limit.' : ''}`;
 }
 
 /** A column that would be empty is left out. */
 function tableOf(experiment: ExperimentResult, names: Report['names']): string {
-  const { peer, pairs, results } = experiment;
+  const { pairs, results } = experiment;
   const hasRows = rowsOf(experiment).length > 1;
   const columns: readonly (readonly [string, (result: MeasureResult) => string | false | undefined])[] = [
     ['Row', ({ measure }) => hasRows && String(measure.row)],
     ['Figure', ({ measure }) => measure.metric],
-    [peer ?? names.theirs, (result) => amountsOf(result).theirs],
+    [names.theirs, (result) => amountsOf(result).theirs],
     [names.ours, (result) => amountsOf(result).ours],
-    ['Who leads', (result) => result.ratio && leadOf(result, peer ?? names.theirs)],
-    ['Factor in single pairs', (result) => pairs > 1 && result.ratio && pairFactorsOf(result)],
-    ['Missed target', (result) => missedParts(result).join(', ')],
+    ['Who leads', (result) => hasLead(result) && leadOf(result)],
+    ['Factor in single pairs', (result) => pairs > 1 && hasLead(result) && pairFactorsOf(result)],
   ];
   const filled = columns.filter(([, cellOf]) => results.some(cellOf));
   return markdownTable(
@@ -97,31 +96,23 @@ function tableOf(experiment: ExperimentResult, names: Report['names']): string {
 
 /** Returns true when the result meets its target, and undefined without a target or a figure. */
 export function isReached(result: MeasureResult): boolean | undefined {
-  if (result.measure.target === undefined || result.ours === undefined) return undefined;
-  return missedParts(result).length === 0;
-}
-
-/** The parts of the target that the result misses, as text. */
-function missedParts(result: MeasureResult): string[] {
-  const { target, unit } = result.measure;
+  const { target } = result.measure;
   const { ours } = result;
-  if (target === undefined || ours === undefined) return [];
+  if (target === undefined || ours === undefined) return undefined;
   const { value, absoluteAtMost = Infinity, absoluteAtLeast = -Infinity, maximumAtMost = Infinity } = target;
-  const isLowerBound = target.ratio === 'at least';
-  const quotient = quotientOf(result);
-  const meetsRatio = quotient === undefined || (isLowerBound ? quotient >= value : quotient <= value);
-  return [
-    !meetsRatio && `${isLowerBound ? '≥' : '≤'} ${value} × theirs`,
-    ours.median > absoluteAtMost && `≤ ${absoluteAtMost} ${unit}`,
-    ours.median < absoluteAtLeast && `≥ ${absoluteAtLeast} ${unit}`,
-    ours.max > maximumAtMost && `maximum ≤ ${maximumAtMost} ${unit}`,
-  ].filter((text) => text !== false);
+  const quotient = quotientOf(result) ?? value;
+  const meetsRatio = target.ratio === 'at least' ? quotient >= value : quotient <= value;
+  return (
+    meetsRatio && ours.median <= absoluteAtMost && ours.median >= absoluteAtLeast && ours.max <= maximumAtMost
+  );
 }
 
-function reasonsOf(experiment: ExperimentResult): string[] {
-  const missed = experiment.results.filter((result) => isReached(result) === false);
-  return [...Map.groupBy(missed, ({ measure }) => measure.row)].map(([row, own]) => {
-    const limits = new Set(own.flatMap(({ measure }) => measure.limit ?? []));
-    return `**Why row ${row} misses its target:** ${[...limits].join(' ') || 'not yet profiled'}`;
-  });
+export const needsCause = (result: MeasureResult): boolean =>
+  leaderOf(result) === 'theirs' || isReached(result) === false;
+
+function causesOf({ results }: ExperimentResult): string[] {
+  const weak = results.filter(needsCause).map(({ measure }) => measure);
+  return [...Map.groupBy(weak, ({ limit }) => limit ?? 'Not profiled.')].map(
+    ([cause, measures]) => `**Cause** (${measures.map(({ metric }) => metric).join('; ')}): ${cause}`,
+  );
 }

@@ -9,7 +9,6 @@ import { after, before, suite, test } from 'node:test';
 import { skipWithoutMemoryLimit } from '../test/support/aged/memory-limit.ts';
 import { isLongForm } from '../test/support/length.ts';
 import { run } from '../test/support/process.ts';
-import { skipWithoutGarage } from '../test/support/programs/s3/garage.ts';
 import { root } from '../test/support/repository.ts';
 import { skipWithout } from '../test/support/toolchain.ts';
 import type { Broker } from './broker.ts';
@@ -20,7 +19,7 @@ import { type Options, parseOptions } from './options.ts';
 import { renderReport } from './report.ts';
 import { Side } from './side.ts';
 
-const tools: readonly LoadTool[] = ['produce', 'commits', 'groups', 'fetch'];
+const tools: readonly LoadTool[] = ['produce', 'fetch'];
 const skip = await skipWithout('cc');
 const caudalTwice: Options['sides'] = { theirs: 'caudal', ours: 'caudal' };
 
@@ -93,18 +92,18 @@ function testRows(what: string, rows: readonly number[], reason = skip, on = cau
   );
 }
 
-testRows('a producer, alone and beside readers,', [11, 114]);
+testRows('a producer, alone and beside readers,', [5, 14]);
 
 test('a comparison of builds starts the named checkout, with the settings of its side', {
   skip,
 }, async () => {
   const printed = async (...args: string[]): Promise<string> => {
-    const options = { ...parseOptions(['ROWS=11', 'PAIRS=1', 'SECONDS=0.1', ...args], {}), warmSeconds: 0 };
+    const options = { ...parseOptions(['ROWS=5', 'PAIRS=1', 'SECONDS=0.1', ...args], {}), warmSeconds: 0 };
     const lines: string[] = [];
     await compareBuilds(options.builds!, options, (text) => lines.push(text));
     return lines.join('\n');
   };
-  assert.match(await printed(`BEFORE=${root}`), /^\| 11 \| p50 \(us\) \| \d/m);
+  assert.match(await printed(`BEFORE=${root}`), /^\| 5 \| p50 \(us\) \| \d/m);
   assert.match(await printed(`BEFORE=${root}/bench`), /failed: .*bench\/bin\/caudal/s);
   assert.match(await printed(`BEFORE=${root}`, 'BEFORE_SET=num.partitions=x'), /failed: .*num\.partitions/s);
 });
@@ -112,19 +111,10 @@ test('a comparison of builds starts the named checkout, with the settings of its
 if (isLongForm) {
   const { sides } = parseOptions([], process.env);
   const withoutJava = await skipWithout('cc', 'java');
-  testRows('Apache Kafka', [3, 10, 14, 15], withoutJava, sides);
-  testRows('MirrorMaker 2', [105, 106, 107], withoutJava, sides);
-  testRows('a mirror', [105, 106, 107, 108, 109, 110]);
-  testRows('the other neighbours', [116, 117, 118, 119]);
-  testRows(
-    'single brokers',
-    [18, 22, 23, 24, 76, 77, 97, 98, 99, 101, 102, 103, 104, 111, 113, 121, 122, 123],
-  );
-  testRows('clusters', [31, 34, 36, 38, 39, 80, 94, 95, 96, 112], withoutJava);
-  testRows('many copies', [133]);
-  testRows('an aged broker', [130, 131, 132], skipWithoutMemoryLimit);
-  testRows('three and six brokers', [120]);
-  testRows('the bucket', [89, 90, 115], skip || (await skipWithoutGarage()));
+  testRows('Apache Kafka', [6, 7, 12], withoutJava, sides);
+  testRows('single brokers', [13, 18]);
+  testRows('clusters', [8, 9, 10, 15, 17]);
+  testRows('an aged broker', [19, 20, 21], skipWithoutMemoryLimit);
 }
 
 async function shortPair(wanted: readonly number[], on: Options['sides']): Promise<void> {

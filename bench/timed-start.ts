@@ -6,23 +6,16 @@ const pollMs = 2;
 const startLimitMs = 180_000;
 
 /** Returns the milliseconds from the start of the process until `done` returns true. An error of `done` counts as false. */
-export const timeStart = (broker: Broker, done: (broker: Broker) => Promise<boolean>): Promise<number> =>
-  timeUntil(
-    () => broker.peer.start(),
-    () => done(broker),
-  );
-
-/** The same for any server. */
-export async function timeUntil(start: () => Promise<void>, done: () => Promise<boolean>): Promise<number> {
+export async function timeStart(broker: Broker, done: (broker: Broker) => Promise<boolean>): Promise<number> {
   const started = performance.now();
   let failed = false;
-  const serving = start().catch((error: unknown) => {
+  const serving = broker.peer.start().catch((error: unknown) => {
     failed = true;
     throw error;
   });
   serving.catch(() => undefined);
   // `done` opens a new connection each time, because the broker does not listen at first.
-  while (!failed && !(await done().catch(() => false))) {
+  while (!failed && !(await done(broker).catch(() => false))) {
     if (performance.now() - started > startLimitMs) {
       throw new Error('the broker did not answer in time');
     }

@@ -1,4 +1,4 @@
-/** Row 131: the memory and the longest turns of a broker with 8 TB, under a memory limit. It needs root. */
+/** Row 20: the memory and the longest turns of a broker with 8 TB, under a memory limit. It needs root. */
 import assert from 'node:assert/strict';
 import type { Timeline } from '../../console/api/timeline.ts';
 import { removeAged } from '../../test/support/aged/age.ts';
@@ -36,9 +36,9 @@ async function viewTimelines(target: AgedTarget): Promise<number> {
   }
 }
 
-const row = 131;
+const row = 20;
 const cause =
-  'a profile with 3,000 replicas and fewer segments shows two long turns. A start loads all replicas and registers in one turn (273 ms of CPU time). The first request for metrics, which this row sends during the writes, loads the HTTP server (117 ms). The other turns of readers, writes and checkpoints took at most 40 ms there. The full size is not profiled, so a part of its longest turns is unexplained. The start after the kill also reads the write-ahead log and the tails of 3,000 logs; it is not profiled either.';
+  'A start loads all replicas and registers in one turn. The first request for metrics, which comes during the writes, loads the HTTP server. A start after a kill also reads the write-ahead log and the tails of 3,000 logs. Only a smaller broker is profiled, so a part of the longest turns is unexplained.';
 const memory = (key: string, metric: string): Measure =>
   ownMeasure({ key, row, metric: `peak memory ${metric}`, unit: 'MiB' }, 400);
 const turn = (key: string, metric: string): Measure =>

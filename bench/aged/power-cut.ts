@@ -1,4 +1,4 @@
-/** Row 132: the bytes that a broker with 8 TB reads after a power cut. It needs root. */
+/** Row 21: the bytes that a broker with 8 TB reads after a power cut. It needs root. */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { useOf } from '../../test/support/aged/process-use.ts';
@@ -7,7 +7,7 @@ import { readHistory } from '../../test/support/aged/uses.ts';
 import { startCaudal } from '../../test/support/caudal.ts';
 import { Broker } from '../broker.ts';
 import type { Experiment } from '../experiment.ts';
-import { cutPower, type FileSystemName, mountVolume } from '../volumes/loop-volume.ts';
+import { cutPower, mountVolume } from '../volumes/loop-volume.ts';
 import {
   ageAndSync,
   ownMeasure,
@@ -16,25 +16,25 @@ import {
   writeThroughCheckpoints,
 } from './aged-broker.ts';
 
-const row = 132;
+const row = 21;
 
-const powerCutOn = (name: FileSystemName): Experiment => ({
-  name: `power cut with 8 TB on ${name}`,
-  how: `one broker has the [generated logs](aged-brokers.md) on a loop device with ${name}. An idempotent producer writes to all 3,000 partitions during three checkpoints. Then the file system is shut down without a flush, and mounted again. The bytes are those of all read calls until the first write, and until ten consumers have read some old records. All acknowledged offsets must be there. A start may read the write-ahead log, and the tails whose copy that log has: twice its size`,
+export const powerCut: Experiment = {
+  name: 'power cut with 8 TB',
+  how: 'one broker has the [generated logs](aged-brokers.md) on a loop device with ext4. An idempotent producer writes to all 3,000 partitions during three checkpoints. Then the file system is shut down without a flush, and mounted again. The bytes are those of all read calls until the first write, and until ten consumers have read some old records. All acknowledged offsets must be there. A start may read the write-ahead log, and the tails whose copy that log has: twice its size',
   regime: 'durable',
   usesSharedBrokers: false,
   warmUp: false,
   pairsMax: 1,
   measures: [
-    ownMeasure({ key: `${name}CleanRead`, row, unit: 'MB', metric: 'read after a clean stop' }),
-    ownMeasure({ key: `${name}CutRead`, row, unit: 'MB', metric: 'read after the power cut' }),
-    ownMeasure({ key: `${name}CutWal`, row, unit: 'MB', metric: 'size of the write-ahead log' }),
+    ownMeasure({ key: 'agedCleanRead', row, unit: 'MB', metric: 'read after a clean stop' }),
+    ownMeasure({ key: 'agedCutRead', row, unit: 'MB', metric: 'read after the power cut' }),
+    ownMeasure({ key: 'agedCutWal', row, unit: 'MB', metric: 'size of the write-ahead log' }),
     ownMeasure(
-      { key: `${name}CutShare`, row, unit: '%', metric: 'additional bytes, as a share of that size' },
+      { key: 'agedCutShare', row, unit: '%', metric: 'additional bytes, as a share of that size' },
       200,
     ),
     ownMeasure({
-      key: `${name}CutStart`,
+      key: 'agedCutStart',
       row,
       unit: 'ms',
       metric: 'start to first write, with an empty page cache',
@@ -43,7 +43,7 @@ const powerCutOn = (name: FileSystemName): Experiment => ({
   async run(side, { share }) {
     if (!side.ours) return { figures: {} };
     await using owned = new AsyncDisposableStack();
-    const volume = await mountVolume(name, owned);
+    const volume = await mountVolume('ext4', owned);
     const peer = await startCaudal({ dataFolder: join(volume.folder, 'data') });
     owned.defer(() => peer.remove());
     const broker = new Broker('caudal', peer);
@@ -62,14 +62,12 @@ const powerCutOn = (name: FileSystemName): Experiment => ({
     const cut = await start();
     await requireRecords(broker, shape, written);
     const figures = {
-      [`${name}CleanRead`]: clean.readMB,
-      [`${name}CutRead`]: cut.readMB,
-      [`${name}CutWal`]: walMB,
-      [`${name}CutShare`]: (100 * (cut.readMB - clean.readMB)) / walMB,
-      [`${name}CutStart`]: cut.ms,
+      agedCleanRead: clean.readMB,
+      agedCutRead: cut.readMB,
+      agedCutWal: walMB,
+      agedCutShare: (100 * (cut.readMB - clean.readMB)) / walMB,
+      agedCutStart: cut.ms,
     };
     return { figures };
   },
-});
-
-export const powerCuts: readonly Experiment[] = [powerCutOn('ext4'), powerCutOn('XFS')];
+};

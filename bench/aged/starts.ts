@@ -1,4 +1,4 @@
-/** Row 130: the starts of a broker with 8 TB, beside Apache Kafka on the same logs. */
+/** Row 19: the starts of a broker with 8 TB, beside Apache Kafka on the same logs. */
 import { removeAged } from '../../test/support/aged/age.ts';
 import { shareOfFull, streamNames } from '../../test/support/aged/shape.ts';
 import { writeEverywhere } from '../../test/support/aged/uses.ts';
@@ -6,7 +6,7 @@ import type { Experiment } from '../experiment.ts';
 import { ageAndSync, requireRecords, timeFirstWrite } from './aged-broker.ts';
 
 const start = {
-  row: 130,
+  row: 19,
   unit: 'ms',
   target: { ratio: 'at most', value: 1, absoluteAtMost: 10_000 },
 } as const;

@@ -38,6 +38,6 @@ test('a setting goes to one side, and is refused in a comparison with Kafka', ()
 });
 
 test('a row that starts its brokers by itself is refused', async () => {
-  const options = parseOptions(['BEFORE=.', 'ROWS=120'], {});
-  await assert.rejects(compareBuilds(options.builds!, options, assert.fail), /has no row 120/);
+  const options = parseOptions(['BEFORE=.', 'ROWS=20'], {});
+  await assert.rejects(compareBuilds(options.builds!, options, assert.fail), /has no row 20/);
 });

@@ -9,21 +9,19 @@ import type { Experiment, Measure, Reading } from '../experiment.ts';
 import { experiments, selected } from '../experiments.ts';
 import { figure, markdownTable } from '../figures.ts';
 import type { BuildOptions, ComparedBuilds, Options } from '../options.ts';
-import { firstRead } from '../costs/first-read.ts';
-import { shortPerfTest } from '../rows/perf-test.ts';
+import { firstRead } from '../rows/first-read.ts';
+import { limitedVolume } from '../rows/limited-volume.ts';
 import { start } from '../rows/start.ts';
 import { Side } from '../side.ts';
 import { spreadOf } from '../statistics.ts';
-import { volumeRows } from '../volumes/rows.ts';
 import { warmUp } from '../warm-up.ts';
 
 /** These get all their brokers from their side. An experiment that starts a broker by itself would compare a build with itself. */
 const comparable: readonly Experiment[] = [
   ...experiments.filter((one) => one.usesSharedBrokers || one.usesSharedClusters === true),
-  shortPerfTest,
   start,
   firstRead,
-  ...volumeRows,
+  limitedVolume,
 ];
 
 type Both<Value> = Record<keyof ComparedBuilds, Value>;

@@ -3,23 +3,21 @@
  *
  * It parses batch headers only and decodes no record, so that the broker is the limit and not the client. The batches of a
  * partition must have no gap. An error code, a gap or a run that reads nothing gives exit code 4.
- *
- * With --old the requests are those of a client of Kafka 0.10: Fetch v3, whose responses have messages in format 1.
  */
 #define _GNU_SOURCE
-#include "tls.h"
+#include "wire.h"
 
 struct options {
   int port, partitions, partitionMaxBytes, maxBytes;
   double seconds;
-  bool loop, old;
+  bool loop;
   const char *topic;
 };
 struct totals {
   long requests, records, errors, lastError, gaps;
   double bytes;
 };
-enum { BATCH_HEADER_BYTES = 61, MESSAGE_HEADER_BYTES = 34 };
+enum { BATCH_HEADER_BYTES = 61 };
 
 static const char *const usage =
     "fetch --port P --topic T [options]\n"
@@ -31,14 +29,13 @@ static const char *const usage =
     "  --seconds N              at most 600 (3)\n"
     "  --loop                   start a partition again at offset 0 when its end is reached; without it the run ends\n"
     "                           when every partition was read\n"
-    "  --old                    Fetch v3; the topic must have no compressed batches\n"
     "Prints one JSON line. Exit code 2: wrong arguments; 3: connection failed; 4: an error code, a gap or nothing read.\n";
 
 static void parse(int count, char **arguments, struct options *options) {
   *options = (struct options){.partitions = 1, .partitionMaxBytes = 1 << 20, .maxBytes = 8 << 20, .seconds = 3};
   static const struct option known[] = {{"port", 1, 0, 'p'}, {"topic", 1, 0, 't'}, {"partitions", 1, 0, 'n'},
                                         {"partition-max-bytes", 1, 0, 'b'}, {"max-bytes", 1, 0, 'm'},
-                                        {"seconds", 1, 0, 's'}, {"loop", 0, 0, 'l'}, {"old", 0, 0, 'o'},
+                                        {"seconds", 1, 0, 's'}, {"loop", 0, 0, 'l'},
                                         {"help", 0, 0, 'h'}, {0, 0, 0, 0}};
   for (int found; (found = getopt_long(count, arguments, "h", known, NULL)) != -1;) switch (found) {
       case 'p': options->port = whole("port", optarg, 1, 65535); break;
@@ -48,7 +45,6 @@ static void parse(int count, char **arguments, struct options *options) {
       case 'm': options->maxBytes = whole("max-bytes", optarg, 1, 1 << 28); break;
       case 's': options->seconds = number("seconds", optarg, 0.01, 600); break;
       case 'l': options->loop = true; break;
-      case 'o': options->old = true; break;
       case 'h': fputs(usage, stdout); exit(0);
       default: fputs(usage, stderr); exit(EXIT_USAGE);
     }
@@ -79,14 +75,14 @@ static void readExactly(int descriptor, uint8_t *into, size_t length) {
 static size_t buildRequest(const struct options *options, uint8_t *request, const int64_t *offsets, int first) {
   uint8_t *at = request + 4;
   at = put16(at, 1);
-  at = put16(at, options->old ? 3 : 4);
+  at = put16(at, 4);
   at = put32(at, first);
   at = putString(at, "c");
   at = put32(at, -1);
   at = put32(at, 500);
   at = put32(at, 1);
   at = put32(at, options->maxBytes);
-  if (!options->old) *at++ = 0; /* isolation level */
+  *at++ = 0; /* isolation level */
   at = put32(at, 1);
   at = putString(at, options->topic);
   at = put32(at, options->partitions);
@@ -117,23 +113,6 @@ static int64_t followBatches(const uint8_t *at, size_t length, int64_t offset, s
   return offset;
 }
 
-/* The same for messages in format 1. A response may begin with messages before the offset, which do not count. */
-static int64_t followMessages(const uint8_t *at, size_t length, int64_t offset, struct totals *totals) {
-  const uint8_t *end = at + length;
-  while (end - at >= MESSAGE_HEADER_BYTES) {
-    int64_t own = get64(at);
-    size_t bytes = (size_t)get32(at + 8) + 12;
-    if (bytes < MESSAGE_HEADER_BYTES || bytes > (size_t)(end - at)) break;
-    if (own > offset) totals->gaps++;
-    if (own >= offset) {
-      offset = own + 1;
-      totals->records++;
-    }
-    at += bytes;
-  }
-  return offset;
-}
-
 /*
  * Parses one response. Returns the number of partitions that were read up to the high watermark, or -1 for a response that does not
  * parse.
@@ -149,9 +128,9 @@ static int readAnswer(const struct options *options, const uint8_t *answer, size
   int32_t partitions = get32(at);
   at += 4;
   for (int32_t i = 0; i < partitions; i++) {
-    int headBytes = options->old ? 14 : 26; /* version 3 has no last stable offset and no aborted transactions */
+    int headBytes = 26;
     if (end - at < headBytes + 4) return -1;
-    int32_t partition = get32(at), error = get16(at + 4), aborted = options->old ? 0 : get32(at + 22);
+    int32_t partition = get32(at), error = get16(at + 4), aborted = get32(at + 22);
     int64_t highWatermark = get64(at + 6);
     at += headBytes + (aborted > 0 ? (ptrdiff_t)aborted * 16 : 0);
     if (end - at < 4 || partition < 0 || partition >= options->partitions) return -1;
@@ -160,7 +139,7 @@ static int readAnswer(const struct options *options, const uint8_t *answer, size
     if (bytes > end - at) return -1;
     if (error) totals->errors++, totals->lastError = error;
     if (bytes > 0) {
-      offsets[partition] = (options->old ? followMessages : followBatches)(at, (size_t)bytes, offsets[partition], totals);
+      offsets[partition] = followBatches(at, (size_t)bytes, offsets[partition], totals);
       totals->bytes += bytes;
       at += bytes;
     }

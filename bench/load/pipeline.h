@@ -11,7 +11,7 @@
 #define CAUDAL_BENCH_PIPELINE_H
 #include <poll.h>
 #include <sys/uio.h>
-#include "tls.h"
+#include "wire.h"
 
 struct pace {
   int depth, connections;

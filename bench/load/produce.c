@@ -2,9 +2,7 @@
  * produce: sends pipelined Produce v7 requests with prebuilt batches over one or more loopback connections.
  *
  * A batch is built once, without compression, with a valid CRC and the current time in its records. Requests differ only in the
- * correlation ID and the partitions. With --keys they differ in the record keys too, which repeat in turn.
- *
- * With --old the requests are those of a client of Kafka 0.10: Produce v2, with a set of messages in format 1 in place of the batch.
+ * correlation ID and the partitions.
  *
  * The tool checks each response: the correlation IDs must come back in order, and each partition must have error code 0.
  *
@@ -16,8 +14,7 @@
 
 struct options {
   struct pace pace;
-  int port, partitions, recordBytes, recordsPerBatch, batchesPerRequest, acks, timeoutMs, keys, schemaId;
-  bool old;
+  int port, partitions, recordBytes, recordsPerBatch, batchesPerRequest, acks, timeoutMs;
   const char *topic;
 };
 
@@ -29,8 +26,6 @@ static const char *const usage =
     "  --record-bytes N         bytes in a record's value (100)\n"
     "  --records-per-batch N    (1)\n"
     "  --batches-per-request N  partitions named by one request (1)\n"
-    "  --keys N                 keys of 8 bytes, one after the other, for one partition; 0: none (0)\n"
-    "  --schema-id N            values begin with this id, in the wire format of a schema registry; not with --old\n"
     "  --depth N                requests in flight on a connection (1)\n"
     "  --connections N          (1)\n"
     "  --acks 1|-1              (1)\n"
@@ -38,7 +33,6 @@ static const char *const usage =
     "  --seconds N              at most 600 (3)\n"
     "  --max-bytes N            stop after about N bytes were sent (1500000000)\n"
     "  --hold                   stop when the standard input is closed\n"
-    "  --old                    Produce v2 with messages in format 1; not with --keys\n"
     "Prints one JSON line. Exit code 2: wrong arguments; 3: connection failed; 4: missing, misordered or failed responses.\n";
 
 static void parse(int count, char **arguments, struct options *options) {
@@ -46,10 +40,10 @@ static void parse(int count, char **arguments, struct options *options) {
                               .acks = 1, .timeoutMs = 10000, .pace = usualPace};
   static const struct option known[] = {
       {"port", 1, 0, 'p'},     {"topic", 1, 0, 't'},       {"partitions", 1, 0, 'n'}, {"record-bytes", 1, 0, 'b'},
-      {"records-per-batch", 1, 0, 'r'}, {"batches-per-request", 1, 0, 'q'}, {"keys", 1, 0, 'k'}, {"depth", 1, 0, 'd'},
+      {"records-per-batch", 1, 0, 'r'}, {"batches-per-request", 1, 0, 'q'}, {"depth", 1, 0, 'd'},
       {"connections", 1, 0, 'c'}, {"acks", 1, 0, 'a'},     {"rate", 1, 0, 'R'},       {"seconds", 1, 0, 's'},
       {"max-bytes", 1, 0, 'm'}, {"help", 0, 0, 'h'},
-      {"old", 0, 0, 'o'},      {"schema-id", 1, 0, 'i'},   {"hold", 0, 0, 'H'},       {0, 0, 0, 0}};
+      {"hold", 0, 0, 'H'},       {0, 0, 0, 0}};
   for (int found; (found = getopt_long(count, arguments, "h", known, NULL)) != -1;) switch (found) {
       case 'p': options->port = whole("port", optarg, 1, 65535); break;
       case 't': options->topic = optarg; break;
@@ -57,8 +51,6 @@ static void parse(int count, char **arguments, struct options *options) {
       case 'b': options->recordBytes = whole("record-bytes", optarg, 1, 1 << 20); break;
       case 'r': options->recordsPerBatch = whole("records-per-batch", optarg, 1, 1 << 20); break;
       case 'q': options->batchesPerRequest = whole("batches-per-request", optarg, 1, 4096); break;
-      case 'k': options->keys = whole("keys", optarg, 0, 1 << 24); break;
-      case 'i': options->schemaId = whole("schema-id", optarg, 1, 1 << 30); break;
       case 'd': options->pace.depth = whole("depth", optarg, 1, 4096); break;
       case 'c': options->pace.connections = whole("connections", optarg, 1, 1024); break;
       case 'a': options->acks = whole("acks", optarg, -1, 1); break;
@@ -66,7 +58,6 @@ static void parse(int count, char **arguments, struct options *options) {
       case 's': options->pace.seconds = number("seconds", optarg, 0.01, 600); break;
       case 'm': options->pace.maxBytes = number("max-bytes", optarg, 1, 1e11); break;
       case 'H': options->pace.hold = true; break;
-      case 'o': options->old = true; break;
       case 'h': fputs(usage, stdout); exit(0);
       default: fputs(usage, stderr); exit(EXIT_USAGE);
     }
@@ -76,9 +67,6 @@ static void parse(int count, char **arguments, struct options *options) {
                       : strlen(options->topic) > 249 ? "--topic is longer than 249"
                       : options->acks == 0 ? "--acks 0 gets no responses to measure"
                       : options->batchesPerRequest > options->partitions ? "more batches a request than partitions"
-                      : options->keys && options->partitions > 1 ? "--keys needs exactly one partition"
-                      : options->keys && options->old ? "--old writes no keys"
-                      : options->schemaId && (options->old || options->recordBytes < 5) ? "--schema-id needs new records of 5 bytes or more"
                       : (double)options->recordBytes * options->recordsPerBatch > 64e6 ? "the batch is over 64 MB"
                                                                                        : NULL;
   if (wrong) {
@@ -88,8 +76,8 @@ static void parse(int count, char **arguments, struct options *options) {
 }
 
 /* One record batch, format v2. */
-static uint8_t *buildBatch(const struct options *options, int firstKey, size_t *length) {
-  int records = options->recordsPerBatch, size = options->recordBytes, keyBytes = options->keys ? 8 : -1;
+static uint8_t *buildBatch(const struct options *options, size_t *length) {
+  int records = options->recordsPerBatch, size = options->recordBytes;
   uint8_t *batch = allocate(1, 100 + (size_t)records * ((size_t)size + 30)), *at = batch;
   int64_t wallMs = (int64_t)time(NULL) * 1000; /* the current time, so that retention does not delete the records */
   at = put64(at, 0);
@@ -107,20 +95,13 @@ static uint8_t *buildBatch(const struct options *options, int firstKey, size_t *
   at = put32(at, -1);
   at = put32(at, records);
   for (int i = 0; i < records; i++) {
-    at = putVarint(at, 1 + varintLength(0) + varintLength(i) + varintLength(keyBytes) + (keyBytes < 0 ? 0 : keyBytes) +
-                       varintLength(size) + size + 1);
+    at = putVarint(at, 1 + varintLength(0) + varintLength(i) + varintLength(-1) + varintLength(size) + size + 1);
     *at++ = 0;
     at = putVarint(at, 0);
     at = putVarint(at, i);
-    at = putVarint(at, keyBytes);
-    if (options->keys) at = put64(at, (firstKey + i) % options->keys);
+    at = putVarint(at, -1); /* no key */
     at = putVarint(at, size);
-    uint8_t *value = at;
     for (int k = 0; k < size; k++) *at++ = (uint8_t)((k * 7 + i) & 0x7f);
-    if (options->schemaId) {
-      value[0] = 0;
-      put32(value + 1, options->schemaId);
-    }
     at = putVarint(at, 0);
   }
   *length = (size_t)(at - batch);
@@ -129,64 +110,26 @@ static uint8_t *buildBatch(const struct options *options, int firstKey, size_t *
   return batch;
 }
 
-/* The CRC-32 of zlib, which the formats 0 and 1 use. */
-static uint32_t crc32(const uint8_t *bytes, size_t length) {
-  uint32_t crc = ~0u;
-  for (size_t i = 0; i < length; i++) {
-    crc ^= bytes[i];
-    for (int bit = 0; bit < 8; bit++) crc = (crc >> 1) ^ (crc & 1 ? 0xedb88320u : 0);
-  }
-  return ~crc;
-}
-
-/* The same records as a set of messages in format 1. Each message has its own header and checksum. */
-static uint8_t *buildMessageSet(const struct options *options, size_t *length) {
-  enum { HEADER_BYTES = 34, BYTES_BEFORE_MESSAGE = 12 };
-  int size = options->recordBytes;
-  uint8_t *set = allocate((size_t)options->recordsPerBatch, HEADER_BYTES + (size_t)size), *at = set;
-  for (int i = 0; i < options->recordsPerBatch; i++) {
-    at = put64(at, i);
-    at = put32(at, HEADER_BYTES - BYTES_BEFORE_MESSAGE + size);
-    uint8_t *crcAt = at;
-    uint8_t *checked = at += 4;
-    *at++ = 1; /* format */
-    *at++ = 0; /* attributes */
-    at = put64(at, (int64_t)time(NULL) * 1000);
-    at = put32(at, -1); /* no key */
-    at = put32(at, size);
-    for (int k = 0; k < size; k++) *at++ = (uint8_t)((k * 7 + i) & 0x7f);
-    put32(crcAt, (int32_t)crc32(checked, (size_t)(at - checked)));
-  }
-  *length = (size_t)(at - set);
-  return set;
-}
-
 /*
- * Builds one request body per starting partition, all of the same length: body k starts at partition k * batchesPerRequest. With
- * keys, there is one body per batch of keys. The tool refuses more than 256 MB of bodies.
+ * Builds one request body per starting partition, all of the same length: body k starts at partition k * batchesPerRequest.
+ * The tool refuses more than 256 MB of bodies.
  */
 static void buildBodies(const struct options *options, struct load *load) {
   size_t batchBytes;
-  uint8_t *batch = options->old ? buildMessageSet(options, &batchBytes) : buildBatch(options, 0, &batchBytes);
-  size_t transactionalIdBytes = options->old ? 0 : 2;
-  load->bodyBytes = 2 + 1 + transactionalIdBytes + 2 + 4 + 4 + 2 + strlen(options->topic) + 4 +
+  uint8_t *batch = buildBatch(options, &batchBytes);
+  load->bodyBytes = 2 + 1 + 2 + 2 + 4 + 4 + 2 + strlen(options->topic) + 4 +
                     (size_t)options->batchesPerRequest * (8 + batchBytes);
   load->bodyCount = (options->partitions + options->batchesPerRequest - 1) / options->batchesPerRequest;
-  if (options->keys) load->bodyCount = (options->keys + options->recordsPerBatch - 1) / options->recordsPerBatch;
   int most = (int)(256e6 / (double)load->bodyBytes) + 1;
   if (load->bodyCount > most) {
-    fprintf(stderr, "%d requests of %zu bytes do not fit in 256 MB: name fewer partitions or keys\n", load->bodyCount, load->bodyBytes);
+    fprintf(stderr, "%d requests of %zu bytes do not fit in 256 MB: name fewer partitions\n", load->bodyCount, load->bodyBytes);
     exit(EXIT_USAGE);
   }
   load->bodies = allocate((size_t)load->bodyCount, sizeof *load->bodies);
   for (int k = 0; k < load->bodyCount; k++) {
     uint8_t *at = load->bodies[k] = allocate(1, load->bodyBytes);
-    if (options->keys) {
-      free(batch);
-      batch = buildBatch(options, k * options->recordsPerBatch, &batchBytes);
-    }
     at = putString(at, "b");
-    if (!options->old) at = put16(at, -1);
+    at = put16(at, -1);
     at = put16(at, options->acks);
     at = put32(at, options->timeoutMs);
     at = put32(at, 1);
@@ -203,7 +146,7 @@ static void buildBodies(const struct options *options, struct load *load) {
 
 /*
  * Parses a Produce v7 response: correlation ID, topics of (name, partitions of (index, error, base offset, append time, start
- * offset)), throttle time. Version 2 has no start offset. Returns 0, an error code, or -2 for a response that does not parse.
+ * offset)), throttle time. Returns 0, an error code, or -2 for a response that does not parse.
  */
 static long checkAnswer(const void *context, const uint8_t *answer, size_t length) {
   const struct options *options = context;
@@ -213,7 +156,7 @@ static long checkAnswer(const void *context, const uint8_t *answer, size_t lengt
   at += 2 + get16(at);
   if (end - at < 4 || get32(at) != options->batchesPerRequest) return -2;
   at += 4;
-  int partitionBytes = options->old ? 22 : 30;
+  int partitionBytes = 30;
   for (int i = 0; i < options->batchesPerRequest; i++, at += partitionBytes) {
     if (end - at < partitionBytes) return -2;
     if (get16(at + 4)) return get16(at + 4);
@@ -224,7 +167,7 @@ static long checkAnswer(const void *context, const uint8_t *answer, size_t lengt
 int main(int count, char **arguments) {
   struct options options;
   parse(count, arguments, &options);
-  struct load load = {.api = 0, .version = options.old ? 2 : 7, .pace = options.pace, .check = checkAnswer,
+  struct load load = {.api = 0, .version = 7, .pace = options.pace, .check = checkAnswer,
                       .context = &options};
   buildBodies(&options, &load);
   openConnections(&load, options.port);

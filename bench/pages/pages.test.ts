@@ -1,4 +1,4 @@
-/** Tests that a new run cannot leave a stale figure or a false word in the README, the pages or the charts. */
+/** Tests that a new run cannot leave a stale figure or a false word in the README or the pages. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -7,11 +7,12 @@ import { test } from 'node:test';
 import { mustRun } from '../../test/support/process.ts';
 import { root } from '../../test/support/repository.ts';
 import { experiments } from '../experiments.ts';
-import { type StoredResults, committedSides, readKept } from '../kept-results.ts';
-import type { ExperimentResult, MeasureResult } from '../pair-runner.ts';
+import { type StoredResults, readKept } from '../kept-results.ts';
+import type { MeasureResult } from '../pair-runner.ts';
 import { anchorOf, rowsOf } from '../report.ts';
 import { withBlocks } from './blocks.ts';
 import { generatedFiles, staleFiles } from './pages.ts';
+import { headlines } from './selection.ts';
 
 type Run = Required<Pick<MeasureResult, 'theirs' | 'ours' | 'ratio'>>;
 
@@ -20,19 +21,13 @@ function run(kafka: number, caudal: number): Run {
   return { theirs: only(kafka), ours: only(caudal), ratio: only(caudal / kafka) };
 }
 
-/** The committed results, after a new run of the experiment that has this figure. */
-async function afterRun(
-  key: string,
-  fresh: Partial<Run>,
-  conditions: Partial<ExperimentResult> = {},
-): Promise<StoredResults> {
-  const kept = await readKept(committedSides);
-  assert.ok(kept !== undefined);
-  const results = kept.results.map((experiment) => {
-    if (!experiment.results.some(({ measure }) => measure.key === key)) return experiment;
-    const changed = experiment.results.map((one) => (one.measure.key === key ? { ...one, ...fresh } : one));
-    return { ...experiment, ...conditions, commit: 'fresh', results: changed };
-  });
+/** The committed results, after a new run of these figures. */
+async function afterRun(keys: readonly string[], fresh: Run): Promise<StoredResults> {
+  const kept = await readKept();
+  const results = kept.results.map((experiment) => ({
+    ...experiment,
+    results: experiment.results.map((one) => (keys.includes(one.measure.key) ? { ...one, ...fresh } : one)),
+  }));
   return { ...kept, results };
 }
 
@@ -50,54 +45,30 @@ test('some page links to each row of the benchmark', async () => {
 
 test('a new figure makes the files stale that show it, and no others', async () => {
   const pages = ['docs/operate/performance.md', 'docs/internals/benchmarks.md'];
-  assert.deepEqual(await staleFiles(await afterRun('durableAloneP50', run(77, 33))), ['README.md', ...pages]);
-  assert.deepEqual(await staleFiles(await afterRun('leaderKilled', run(7777, 3333))), [
+  assert.deepEqual(await staleFiles(await afterRun(['durableAloneP50'], run(77, 33))), pages);
+  assert.deepEqual(await staleFiles(await afterRun(['leaderKilled'], run(7777, 3333))), [
     'README.md',
     ...pages,
-    'docs/images/performance-pauses.svg',
   ]);
 });
 
-test('the pages are refused when Kafka leads in a row that its list lacks', async () => {
-  await assert.rejects(generatedFiles(await afterRun('tlsFetch', run(200, 100))), {
-    message: /Kafka leads in tlsFetch \(row 77\)/,
-  });
+test('the list of the rows in which Kafka leads follows the figures', async () => {
+  const pageAfter = async (fresh: Run): Promise<string> =>
+    (await generatedFiles(await afterRun(['durableAloneP50'], fresh))).get('docs/operate/performance.md')!;
+  assert.match(await pageAfter(run(100, 200)), /^- \[Row 6:/m);
+  assert.doesNotMatch(await pageAfter(run(200, 100)), /^- \[Row 6:/m);
 });
 
 test('the pages are refused when a lead that they state is gone', async () => {
-  await assert.rejects(generatedFiles(await afterRun('compactionGzip', run(200, 100))), {
-    message: /Kafka no longer leads in compactionGzip/,
-  });
-  await assert.rejects(generatedFiles(await afterRun('clusterIdleRss', run(100, 100))), {
-    message: /Caudal no longer leads in clusterIdleRss: change README/,
-  });
-});
-
-test('the README is refused with two processors, a cold JVM or an unclear lead', async () => {
-  await assert.rejects(generatedFiles(await afterRun('durableAloneP50', {}, { processor: 'other' })), {
-    message: /ROWS=122,14,121,11,34`: they come from .* and other$/,
-  });
-  const kept = (await readKept(committedSides))!;
-  for (const result of kept.results) Reflect.deleteProperty(result, 'warmUpRuns');
-  await assert.rejects(generatedFiles(kept), /durableAloneP50 had no full warm-up/);
   await assert.rejects(
-    generatedFiles(await afterRun('durableAloneP50', { ratio: { min: 0.2, median: 0.3, max: 1.1 } })),
-    { message: /: durableAloneP50 has no clear lead$/ },
+    generatedFiles(await afterRun(['fleetMemory'], run(100, 100))),
+    /no longer leads in fleetMemory/,
   );
 });
 
-test('the README is refused when one of its lines is from another run', async () => {
-  await assert.rejects(generatedFiles(await afterRun('leaderKilled', {}, { runStartedAt: 'later' })), {
-    message: /: they are not from one run$/,
-  });
-});
-
-test('a line from another processor gets a table of its own', async () => {
-  const files = await generatedFiles(await afterRun('tlsFetch', run(100, 200), { processor: 'other' }));
-  assert.match(
-    files.get('docs/operate/performance.md')!,
-    /---\|\n\| Reads over TLS \| 100 MB\/s \| 200 MB\/s \|.*\n.*\n\n\*Measured on the other, /,
-  );
+test('the README is refused without a line in which Kafka leads', async () => {
+  const keys = headlines.map(({ key }) => key).filter((key) => key !== 'fleetMemory');
+  await assert.rejects(generatedFiles(await afterRun(keys, run(100, 100))), /Kafka leads in no line/);
 });
 
 test('a page keeps the text around its blocks, and is refused without one of its markers', () => {

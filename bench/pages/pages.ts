@@ -1,65 +1,34 @@
 /**
- * Generates all files that show stored figures: docs/internals/benchmarks.md, docs/operate/performance.md with its charts, the README,
- * and an example in docs/operate/production.md.
+ * Generates all files that show stored figures: docs/internals/benchmarks.md, docs/operate/performance.md, the README,
+ * and the sizing in docs/operate/production.md.
  *
  * Invariant: each word that says which product leads is computed from the figures, or is checked against them.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { leaderOf, markdownTable, processorOf } from '../figures.ts';
+import { leaderOf } from '../figures.ts';
 import { type StoredResults, committedSides, reportOf, shownResults } from '../kept-results.ts';
 import { withBlocks } from './blocks.ts';
-import { alternativeText, drawChart } from './chart.ts';
-import { charts, citedLeads, headlines, kafkaLeads, sickHeadlines, tables } from './selection.ts';
-import { sizingExample } from './sizing.ts';
-import {
-  type Figures,
-  figureOf,
-  figuresOf,
-  figureTable,
-  headlineTable,
-  leadList,
-  shortTable,
-} from './tables.ts';
+import { citedLeads, headlines, tables } from './selection.ts';
+import { sizingTable } from './sizing.ts';
+import { type Figures, figureOf, figuresOf, figureTable, headlineTable, kafkaLeadList } from './tables.ts';
 
 const root = join(import.meta.dirname, '../..');
 
-/** Throws if the figures contradict a list or a sentence that is written by hand. */
+/** Throws if the figures contradict a sentence that is written by hand. */
 function checkLeads(figures: Figures): void {
-  const problems: string[] = [];
-  const listed = kafkaLeads.map(({ key }) => ({ key, leader: 'theirs', page: 'kafkaLeads' }));
-  for (const { key, leader, page } of [...listed, ...citedLeads]) {
-    if (leaderOf(figureOf(figures, key).result) !== leader)
-      problems.push(`${leader === 'ours' ? 'Caudal' : 'Kafka'} no longer leads in ${key}: change ${page}`);
+  for (const { key, text } of citedLeads) {
+    if (leaderOf(figureOf(figures, key).result) !== 'ours')
+      throw new Error(`Caudal no longer leads in ${key}: change ${text}`);
   }
-  const listedRows = new Set(kafkaLeads.map(({ key }) => figureOf(figures, key).result.measure.row));
-  for (const [key, { result }] of figures) {
-    if (leaderOf(result) === 'theirs' && !listedRows.has(result.measure.row)) {
-      problems.push(`Kafka leads in ${key} (row ${result.measure.row}): add it to kafkaLeads`);
-    }
-  }
-  if (problems.length > 0) {
-    throw new Error(`the figures contradict bench/pages/selection.ts:\n${problems.join('\n')}`);
-  }
-}
-
-function machineTable({ machines, results }: StoredResults): string {
-  const rows = [...new Set(results.map(({ processor }) => processor))].map((processor) => [
-    processorOf({ processor }),
-    machines[processor]?.join('; ') ?? 'Only the processor was recorded',
-  ]);
-  return markdownTable(['Machine', 'Details'], rows);
 }
 
 function userBlocks(kept: StoredResults, figures: Figures): Record<string, string> {
   const blocks: Record<string, string> = {
-    machines: machineTable(kept),
-    'kafka-leads': leadList(figures, kafkaLeads),
+    machine: `${kept.machine.join('; ')}; Caudal at commit ${kept.results[0]!.commit}.`,
+    'kafka-leads': kafkaLeadList(shownResults(kept)),
   };
   for (const [name, lines] of Object.entries(tables)) blocks[name] = figureTable(figures, lines);
-  for (const [name, chart] of Object.entries(charts)) {
-    blocks[name] = `![${alternativeText(figures, chart)}](../images/${name}.svg)`;
-  }
   return blocks;
 }
 
@@ -68,20 +37,14 @@ export async function generatedFiles(kept: StoredResults): Promise<Map<string, s
   const figures = figuresOf(shownResults(kept));
   checkLeads(figures);
   const pages = {
-    'README.md': {
-      headlines: headlineTable(figures, headlines),
-      'sick-broker': shortTable(figures, sickHeadlines, 'One of three brokers is sick'),
-    },
-    'docs/operate/production.md': { sizing: sizingExample(figures) },
+    'README.md': { headlines: headlineTable(figures, headlines) },
+    'docs/operate/production.md': { sizing: sizingTable(figures) },
     'docs/operate/performance.md': userBlocks(kept, figures),
     'docs/internals/benchmarks.md': { results: reportOf(committedSides, kept) },
   };
   const files = new Map<string, string>();
   for (const [path, blocks] of Object.entries(pages)) {
     files.set(path, withBlocks(path, await readFile(join(root, path), 'utf8'), blocks));
-  }
-  for (const [name, chart] of Object.entries(charts)) {
-    files.set(`docs/images/${name}.svg`, drawChart(figures, chart));
   }
   return files;
 }

@@ -1,8 +1,8 @@
 /** The tables and lists that users see, and the lookup of a stored figure by its key. */
-import { amountsOf, factorOf, leaderOf, leadOf, markdownTable, processorOf } from '../figures.ts';
+import { amountsOf, leaderOf, markdownTable, processorOf } from '../figures.ts';
 import type { ExperimentResult, MeasureResult } from '../pair-runner.ts';
-import { anchorOf, isCompared } from '../report.ts';
-import type { Headline, KafkaLead, Line } from './selection.ts';
+import { anchorOf, rowsOf, titleOf } from '../report.ts';
+import type { Line } from './selection.ts';
 
 export interface Figure {
   readonly experiment: ExperimentResult;
@@ -27,76 +27,39 @@ export function figureOf(figures: Figures, key: string): Figure {
   return found;
 }
 
-const withFigures = <Own extends Line>(figures: Figures, lines: readonly Own[]): (Own & Figure)[] =>
-  lines.map((line) => ({ ...line, ...figureOf(figures, line.key) }));
+const linkTo = (experiment: ExperimentResult, text: string): string =>
+  `[${text}](../internals/benchmarks.md#${anchorOf(experiment)})`;
 
-const linkTo = ({ experiment, result }: Figure, text: string): string =>
-  `[${text}${result.measure.row}](../internals/benchmarks.md#${anchorOf(experiment)})`;
-
-/** For example "Method: row 32." or "Method: rows 32 and 33.". */
-function methodLinks(lines: readonly Figure[]): string {
-  const rows = [...Map.groupBy(lines, ({ result }) => result.measure.row)].toSorted(([a], [b]) => a - b);
-  const links = rows.map(([, [first]]) => linkTo(first!, ''));
-  return `Method: ${links.length === 1 ? 'row' : 'rows'} ${new Intl.ListFormat('en-GB').format(links)}.`;
+/** The figures of Kafka and of Caudal. That of a clear leader is bold. */
+function cellsOf(result: MeasureResult): string[] {
+  const { theirs = '', ours } = amountsOf(result);
+  const leader = leaderOf(result);
+  return [leader === 'theirs' ? `**${theirs}**` : theirs, leader === 'ours' ? `**${ours}**` : ours];
 }
 
-function conditionsOf({ experiment }: Figure): string {
-  const place = `Measured on the ${processorOf(experiment)}`;
-  if (!isCompared(experiment)) return `${place}.`;
-  return `${place}, ${experiment.warmUpRuns === undefined ? 'without' : 'after'} a full warm-up.`;
-}
-
-/** Lines that were measured under other conditions get a table of their own. */
 export function figureTable(figures: Figures, lines: readonly Line[]): string {
-  const tables = [...Map.groupBy(withFigures(figures, lines), conditionsOf)].map(([conditions, own]) => {
-    const { experiment } = own[0]!;
-    const { peer } = experiment;
-    const head = isCompared(experiment) ? [peer ?? 'Apache Kafka', 'Caudal', 'Who leads'] : ['Caudal'];
-    const rows = own.map(({ text, result }) => {
-      const { theirs, ours } = amountsOf(result);
-      return theirs === undefined ? [text, ours] : [text, theirs, ours, leadOf(result, peer)];
-    });
-    return `${markdownTable(['Test', ...head], rows)}\n\n*${conditions} ${methodLinks(own)}*`;
+  const rows = lines.map(({ key, text }) => {
+    const { experiment, result } = figureOf(figures, key);
+    return [linkTo(experiment, text), ...cellsOf(result)];
   });
-  return tables.join('\n\n');
+  return markdownTable(['Test', 'Kafka', 'Caudal'], rows);
 }
 
-export const leadList = (figures: Figures, leads: readonly KafkaLead[]): string =>
-  withFigures(figures, leads)
-    .map((lead) => {
-      const factor = `by a factor of ${factorOf(lead.result)} (${linkTo(lead, 'row ')})`;
-      return `- **${lead.text}**, ${factor}. ${lead.reason}`;
-    })
+/** Lists each experiment that has a figure in which Kafka leads. */
+export const kafkaLeadList = (experiments: readonly ExperimentResult[]): string =>
+  experiments
+    .filter(({ results }) => results.some((result) => leaderOf(result) === 'theirs'))
+    .toSorted((a, b) => rowsOf(a)[0]! - rowsOf(b)[0]!)
+    .map((experiment) => `- ${linkTo(experiment, titleOf(experiment))}`)
     .join('\n');
 
-/** The figure of a clear leader is bold. */
-export function shortTable(figures: Figures, lines: readonly Line[], title: string): string {
-  const rows = withFigures(figures, lines).map(({ text, result }) => {
-    const { theirs, ours } = amountsOf(result);
-    if (leaderOf(result) === 'neither') return [text, theirs!, ours];
-    return leaderOf(result) === 'ours' ? [text, theirs!, `**${ours}**`] : [text, `**${theirs}**`, ours];
-  });
-  return markdownTable([title, 'Apache Kafka', 'Caudal'], rows);
-}
-
-/** The table of the README has no room for conditions. So this throws unless its lines need none, and Kafka leads in one of them. */
-export function headlineTable(figures: Figures, lines: readonly Headline[]): string {
-  const own = withFigures(figures, lines);
-  const processors = [...new Set(own.map(({ experiment }) => processorOf(experiment)))];
-  const runs = new Set(own.map(({ experiment }) => experiment.runStartedAt));
-  const problems = [
-    (runs.size > 1 || runs.has(undefined)) && 'they are not from one run',
-    processors.length > 1 && `they come from ${processors.join(' and ')}`,
-    own.every(({ result }) => leaderOf(result) !== 'theirs') && 'Kafka leads in none of them',
-    ...own.flatMap(({ key, experiment, result, isTimeout = false, mayBeLevel = false }) => [
-      experiment.warmUpRuns === undefined && !isTimeout && `${key} had no full warm-up`,
-      leaderOf(result) === 'neither' && !mayBeLevel && `${key} has no clear lead`,
-    ]),
-  ].filter((problem) => problem !== false);
-  if (problems.length > 0) {
-    const rows = [...new Set(own.map(({ result }) => result.measure.row))].join();
-    throw new Error(`change the headlines, or run \`make bench ROWS=${rows}\`: ${problems.join('; ')}`);
-  }
-  const intro = `All lines are from one run, in which brokers and clients shared two cores (${processors[0]}). Kafka's JVM had a full warm-up, except for the\nfailover, where Kafka waits for a timeout. A clear lead is bold.`;
-  return `${intro}\n\n${shortTable(figures, lines, 'Test')}`;
+export function headlineTable(figures: Figures, lines: readonly Line[]): string {
+  const own = lines.map(({ key, text }) => ({ text, ...figureOf(figures, key) }));
+  if (own.every(({ result }) => leaderOf(result) !== 'theirs'))
+    throw new Error('Kafka leads in no line of the README: change the headlines');
+  const rows = own.map(({ text, result }) => [text, ...cellsOf(result)]);
+  return markdownTable(
+    [`Test, on two cores (${processorOf(own[0]!.experiment)})`, 'Apache Kafka', 'Caudal'],
+    rows,
+  );
 }

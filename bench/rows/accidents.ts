@@ -1,11 +1,10 @@
-/** Rows 141 to 147: accidents of clients under a real limit of memory, and what they cost a well-behaved client. */
+/** Rows 22 to 24: accidents of clients under a real limit of memory, and what they cost a well-behaved client. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describeTopics } from '../../client/admin/topics.ts';
 import { type Accident, bystanderLoad, LimitedCluster } from '../../test/support/accidents/accident.ts';
-import { leakedConnections, loginStorm } from '../../test/support/accidents/connections.ts';
-import { frozenReaders, frozenTlsReaders } from '../../test/support/accidents/frozen-readers.ts';
+import { loginStorm } from '../../test/support/accidents/connections.ts';
+import { frozenReaders } from '../../test/support/accidents/frozen-readers.ts';
 import { leakedGroups } from '../../test/support/accidents/leaked-groups.ts';
-import { leakedProducers, leakedTransactionalIds } from '../../test/support/accidents/leaked-producers.ts';
 import type { Experiment } from '../experiment.ts';
 
 const quietMs = 10_000;
@@ -21,35 +20,7 @@ interface Case {
 
 const cases: readonly Case[] = [
   { key: 'frozen', name: '500 frozen readers', accident: frozenReaders, count: 500, leaves: 'connections' },
-  {
-    key: 'frozenTls',
-    name: '500 frozen readers with TLS',
-    accident: frozenTlsReaders,
-    count: 500,
-    leaves: 'connections',
-  },
-  {
-    key: 'producerIds',
-    name: '5 million producer ids',
-    accident: leakedProducers,
-    count: 5e6,
-    leaves: 'state',
-  },
   { key: 'groupIds', name: '1 million groups', accident: leakedGroups, count: 1e6, leaves: 'state' },
-  {
-    key: 'txnIds',
-    name: '1 million transactional ids',
-    accident: leakedTransactionalIds,
-    count: 1e6,
-    leaves: 'state',
-  },
-  {
-    key: 'connections',
-    name: '4,096 leaked connections to each broker',
-    accident: leakedConnections,
-    count: 3 * 4_096,
-    leaves: 'connections',
-  },
   {
     key: 'logins',
     name: '3,000 logins at once, with TLS and SCRAM',
@@ -111,7 +82,7 @@ async function figuresOf(
   return { Served: outcome.served, Peak: Math.max(peakBefore, cluster.peakMiB), QuietP99, P99, Moves, Whole };
 }
 
-const firstRow = 141;
+const firstRow = 22;
 const method =
   'Three brokers, each in a cgroup of 512 MiB and with 4,096 descriptors. Beside the accident, librdkafka writes 50 records a second, and a group reads them. The run fails if a broker dies or a record is lost';
 

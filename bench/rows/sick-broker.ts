@@ -1,5 +1,6 @@
-/** Row 140: what a producer sees while one of three brokers is sick. That broker is also the active controller. */
+/** Row 16: what a producer sees while one of three brokers is sick. That broker is also the active controller. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { PeerName } from '../../test/support/peer.ts';
 import { brokerIds, SickCluster, steadyLoad } from '../../test/support/sickness/sick-cluster.ts';
 import {
   badLink,
@@ -14,11 +15,15 @@ import type { Experiment, Measure } from '../experiment.ts';
 import { kafkaJvmFlags } from '../side.ts';
 import { spreadOf } from '../statistics.ts';
 
-const row = 140;
-const warmUpMs = 60_000;
+const row = 16;
+const warmUpMs = { kafka: 60_000, caudal: 30_000 };
 const settleMs = 10_000;
 /** Longer than the 45 s after which Kafka has dropped a silent follower. */
 const sickMs = 50_000;
+/** A record that waits this long shows the sickness. */
+const slowMs = 1_000;
+const limit =
+  'Kafka waits for no disk, so it does not notice a slow one. Caudal waits for the healthy disks.';
 
 const pauseOf = (key: string, metric: string): Measure => ({
   key,
@@ -36,9 +41,23 @@ async function warmUp(cluster: SickCluster, ms: number): Promise<void> {
   await writer.kill();
 }
 
-async function latenciesFor(cluster: SickCluster, ms: number, since = Date.now()): Promise<number[]> {
+async function latenciesFor(cluster: SickCluster, ms: number): Promise<number[]> {
+  const since = Date.now();
   await sleep(ms);
   return cluster.writer.latenciesSince(since);
+}
+
+/** Returns the longest wait of a record. Ends before `limitMs` if writes were slow, and have since been normal for `settleMs`. */
+async function watch({ writer }: SickCluster, since: number, limitMs: number): Promise<number> {
+  for (;;) {
+    await sleep(Math.max(0, Math.min(2_000, since + limitMs - Date.now())));
+    const writes = await writer.writesSince(since);
+    const now = Date.now();
+    const waits = writes.map(({ plannedAt, ackedAt = now }) => ({ ms: ackedAt - plannedAt, ackedAt }));
+    const slow = waits.filter(({ ms }) => ms >= slowMs);
+    const isOver = slow.length > 0 && slow.every(({ ackedAt }) => now - ackedAt >= settleMs);
+    if (isOver || now - since >= limitMs) return Math.max(...waits.map(({ ms }) => ms));
+  }
 }
 
 async function recover(cluster: SickCluster): Promise<void> {
@@ -47,19 +66,23 @@ async function recover(cluster: SickCluster): Promise<void> {
   await cluster.writer.untilAllProgress();
 }
 
-async function figuresOf(cluster: SickCluster, share: number): Promise<Record<string, number>> {
+async function figuresOf(
+  cluster: SickCluster,
+  kind: PeerName,
+  share: number,
+): Promise<Record<string, number>> {
   const settle = (): Promise<void> => sleep(settleMs * share);
   const medianMs = async (): Promise<number> =>
-    spreadOf(await latenciesFor(cluster, 2 * settleMs * share)).median;
+    spreadOf(await latenciesFor(cluster, settleMs * share)).median;
   const longestWaitMs = async (sickness: Sickness): Promise<number> => {
     await settle();
     const since = Date.now();
     await sickness(cluster, await cluster.controllerId());
-    const latencies = await latenciesFor(cluster, sickMs * share, since);
+    const longestMs = await watch(cluster, since, sickMs * share);
     await recover(cluster);
-    return Math.max(...latencies);
+    return longestMs;
   };
-  await warmUp(cluster, warmUpMs * share);
+  await warmUp(cluster, warmUpMs[kind] * share);
   await settle();
   const sickHealthyP50 = await medianMs();
   await slowDisk(cluster, await cluster.controllerId());
@@ -78,14 +101,20 @@ async function figuresOf(cluster: SickCluster, share: number): Promise<Record<st
 
 export const sickBroker: Experiment = {
   name: 'one sick broker',
-  how: 'Each of three brokers has its own network namespace, clock, and ext4 on a loop device behind FUSE. An idempotent producer of librdkafka writes 30 records of 1 KB a second to six partitions with three replicas and min.insync.replicas=2, after a minute with 500 a second. Latency counts from the planned time. The active controller gets one sickness after the other, and the cluster recovers in between. A median is that of 20 s. A stall or a cut lasts 50 s, so a wait of 50 s has not ended by itself. The clock is wrong for 10 s, and retention runs every 2 s. Other work shared the cores, at a lower priority',
+  how: 'Each of three brokers has its own network namespace, clock, and ext4 on a loop device behind FUSE. An idempotent producer of librdkafka writes 30 records of 1 KB a second to six partitions with three replicas and min.insync.replicas=2, after a warm-up with 500 a second: 60 s for Kafka, and 30 s for Caudal. Latency counts from the planned time. The active controller gets one sickness after the other, and the cluster recovers in between. A median is that of 10 s. A stall or a cut lasts until writes have been normal again for 10 s, and at most 50 s. So a wait of 50 s has not ended by itself. The clock is wrong for 10 s, and retention runs every 2 s',
   regime: 'page cache (Kafka), durable (Caudal)',
   usesSharedBrokers: false,
   warmUp: false,
   pairsMax: 1,
   measures: [
-    { key: 'sickHealthyP50', row, unit: 'ms', metric: 'p50 while all are healthy' },
-    { key: 'sickSlowP50', row, unit: 'ms', metric: 'p50 from 10 s after its flushes began to take 300 ms' },
+    { key: 'sickHealthyP50', row, unit: 'ms', metric: 'p50 while all are healthy', limit },
+    {
+      key: 'sickSlowP50',
+      row,
+      unit: 'ms',
+      metric: 'p50 from 10 s after its flushes began to take 300 ms',
+      limit,
+    },
     pauseOf('sickStalled', 'its disk stalls'),
     pauseOf('sickUnreachable', 'its followers cannot reach it'),
     pauseOf('sickLink', 'its link to one broker is cut'),
@@ -93,6 +122,6 @@ export const sickBroker: Experiment = {
   ],
   run: async ({ kind, build }, { share }) => {
     const cluster = await SickCluster.start({ kind, jvmFlags: kafkaJvmFlags, ...build });
-    return { figures: await figuresOf(cluster, share).finally(() => cluster.remove()) };
+    return { figures: await figuresOf(cluster, kind, share).finally(() => cluster.remove()) };
   },
 };

@@ -35,11 +35,7 @@ export interface OldClient {
 export const oldJavaVersions = ['0.8.2.2', '0.9.0.1', '0.10.0.1', '0.10.2.2'] as const;
 export type OldJavaVersion = (typeof oldJavaVersions)[number];
 
-/** Benchmarks pass their own `jvmFlags`, because they need fully compiled code. */
-export async function oldJavaDriver(
-  version: OldJavaVersion,
-  jvmFlags: readonly string[] = smallJvm(128),
-): Promise<DriverCommand> {
+export async function oldJavaDriver(version: OldJavaVersion): Promise<DriverCommand> {
   // In 0.8, the consumer is a part of the broker's jar.
   const isSimple = version === '0.8.2.2';
   const artifact = `org.apache.kafka:${isSimple ? 'kafka_2.11' : 'kafka-clients'}:${version}`;
@@ -47,7 +43,7 @@ export async function oldJavaDriver(
   const consuming = `${isSimple ? 'simple-consumer' : 'kafka-consumer'}/Consuming.java`;
   const files = ['Driver.java', 'PlainLogin.java', 'Producing.java', consuming];
   const paths = files.map((file) => join(sources, 'java', file));
-  return ['java', ...jvmFlags, '-cp', await compileJava(`old-${version}`, paths, `${jars}/*`), 'Driver'];
+  return ['java', ...smallJvm(128), '-cp', await compileJava(`old-${version}`, paths, `${jars}/*`), 'Driver'];
 }
 
 export async function oldSaramaDriver(): Promise<DriverCommand> {

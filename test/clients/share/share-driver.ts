@@ -80,10 +80,12 @@ export class ShareDriver {
     this.#lines = lines;
   }
 
-  static async start(bootstrap: string, jvmFlags: readonly string[] = smallJvm(512)): Promise<ShareDriver> {
+  static async start(bootstrap: string): Promise<ShareDriver> {
     const sources = ['ShareDriver.java', 'WorkerPool.java'].map((file) => join(import.meta.dirname, file));
     const classPath = await compileJava('share-driver', sources);
-    return new ShareDriver(new JsonLines('java', [...jvmFlags, '-cp', classPath, 'ShareDriver', bootstrap]));
+    return new ShareDriver(
+      new JsonLines('java', [...smallJvm(512), '-cp', classPath, 'ShareDriver', bootstrap]),
+    );
   }
 
   /** Rejects with the stack trace of Java. */

@@ -1,7 +1,4 @@
-/**
- * Restore points, restores and clones of a bucket with N and 8 N files. A real broker with 2 million files is in
- * bench/points.
- */
+/** Restore points, restores and clones of a bucket with N and 8 N files. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { setFlagsFromString } from 'node:v8';

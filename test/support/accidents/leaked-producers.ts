@@ -114,6 +114,3 @@ export const leakedIdsOfLength =
       },
     );
   };
-
-/** The names are as long as a UUID. */
-export const leakedTransactionalIds: Accident = leakedIdsOfLength(36);

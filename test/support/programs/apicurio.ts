@@ -17,7 +17,7 @@ export interface Apicurio {
   stop(): Promise<unknown>;
 }
 
-export async function startApicurio(jvmFlags: readonly string[] = smallJvm(512)): Promise<Apicurio> {
+export async function startApicurio(): Promise<Apicurio> {
   const folder = await cached('apicurio', version, async (target) => {
     const artifact = `-Dartifact=io.apicurio:apicurio-registry-app:${version}:tar.gz:all`;
     await mustRun('mvn', ['-q', '-B', 'dependency:copy', artifact, `-DoutputDirectory=${target}`], {
@@ -29,7 +29,7 @@ export async function startApicurio(jvmFlags: readonly string[] = smallJvm(512))
   });
   const port = await reservePort();
   const flags = [
-    ...jvmFlags,
+    ...smallJvm(512),
     '-Dquarkus.http.host=127.0.0.1',
     `-Dquarkus.http.port=${port}`,
     '-Dquarkus.management.host=127.0.0.1',

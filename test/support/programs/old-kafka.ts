@@ -74,8 +74,6 @@ export interface OldKafkaOptions {
   readonly port?: number;
   /** The ZooKeeper of a cluster with several brokers; the caller removes it. If undefined, the broker has its own. */
   readonly zooKeeper?: ZooKeeper;
-  /** All flags of the JVM, instead of those for a quick start. Benchmarks need fully compiled code. */
-  readonly jvmFlags?: readonly string[];
 }
 
 export interface OldKafka extends JavaServer {
@@ -86,7 +84,7 @@ export interface OldKafka extends JavaServer {
 
 /** Starts one broker, and resolves when it serves. Its `remove` also removes a ZooKeeper that was started for it. */
 export async function startOldKafka(options: OldKafkaOptions): Promise<OldKafka> {
-  const { version, jvmFlags = smallJvm(384) } = options;
+  const { version } = options;
   const classPath = await oldKafkaClassPath(version);
   const zooKeeper = options.zooKeeper ?? (await startZooKeeper(version));
   const folder = await temporaryFolder('old-kafka');
@@ -103,7 +101,7 @@ export async function startOldKafka(options: OldKafkaOptions): Promise<OldKafka>
   await writeFile(file, propertiesText(settings));
   const server = new JavaServer({
     folder,
-    args: [...jvmFlags, '-cp', classPath, 'kafka.Kafka', file],
+    args: [...smallJvm(384), '-cp', classPath, 'kafka.Kafka', file],
     servingLine: /KafkaServer id=\d+\] started/,
     removesToo: options.zooKeeper === undefined ? zooKeeper : undefined,
   });

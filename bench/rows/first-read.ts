@@ -1,5 +1,5 @@
 /**
- * Row 123: the cost of the first read of stored records. The other rows read the same bytes again and again.
+ * Row 13: the cost of the first read of stored records. The other rows read the same bytes again and again.
  *
  * Kafka is not measured: its JVM would be cold after each restart, and it does the same work for each read.
  */
@@ -7,19 +7,22 @@ import type { Experiment, Measure } from '../experiment.ts';
 import { type FetchLoad, fetchLoad } from '../load-tools.ts';
 import { OwnBrokers } from '../own-brokers.ts';
 import { costsOf } from '../process-facts.ts';
-import { filled } from '../rows/bucket-readers.ts';
+import { fillTopic } from './fetch.ts';
 
 const partitions = 16;
 
 const brokers = new OwnBrokers(async (side, share) => {
   const broker = await side.fresh();
-  const stored = await filled(broker, partitions, 400e6 * share);
-  return { broker, prepared: { stored, other: await filled(broker, partitions, 100e6 * share) } };
+  const stored = { topic: await fillTopic(broker, 400e6 * share), partitions };
+  return {
+    broker,
+    prepared: { stored, other: { topic: await fillTopic(broker, 100e6 * share), partitions } },
+  };
 });
 
 const cpu = (key: string, metric: string): Measure => ({
   key,
-  row: 123,
+  row: 13,
   unit: 'CPU-s/GB',
   metric,
   oursOnly: true,

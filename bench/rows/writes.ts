@@ -1,11 +1,9 @@
-/** Row 122: the CPU time, the memory and the disk traffic of one broker that takes writes. */
-import { setTimeout as sleep } from 'node:timers/promises';
+/** Row 7: the CPU time, the memory and the disk traffic of one broker that takes writes. */
 import type { Experiment } from '../experiment.ts';
 import { batchOf16Kilobytes, produceExperiment } from '../produce-experiment.ts';
+import { untilFilesAreRemoved } from '../warm-up.ts';
 
-const row = 122;
-/** Both products remove the files of a topic 60 s after its deletion. The warm-up leaves four times as many topics in Kafka. */
-const removalMs = 65_000;
+const row = 7;
 
 const writes = produceExperiment({
   name: 'the cost of writes',
@@ -17,7 +15,13 @@ const writes = produceExperiment({
     { key: 'writeLoop', row, unit: 'CPU-s/GB', metric: 'CPU of the event loop', oursOnly: true },
     { key: 'writeDiskBytes', row, unit: 'x', metric: 'bytes to the disk for each byte', oursOnly: true },
     { key: 'writeRss', row, unit: 'MB', metric: 'resident memory' },
-    { key: 'writeRate', row, unit: 'MB/s', metric: 'rate' },
+    {
+      key: 'writeRate',
+      row,
+      unit: 'MB/s',
+      metric: 'rate',
+      limit: 'Only Caudal waits for the disk, to which it writes batches of this size twice.',
+    },
   ],
   figures: ({ payloadMBPerSecond }, cost) => ({
     writeCpu: cost.cpuSecondsPerGB,
@@ -28,4 +32,4 @@ const writes = produceExperiment({
   }),
 });
 
-export const writeCosts: Experiment = { ...writes, afterWarmUp: () => sleep(removalMs) };
+export const writeCosts: Experiment = { ...writes, afterWarmUp: untilFilesAreRemoved };

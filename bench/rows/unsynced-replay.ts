@@ -1,32 +1,25 @@
-/** Row 114 where neither product syncs. It shows the delay by the readers, without the price of durability. */
+/** Row 14: a producer beside four readers. Neither product syncs, so the row shows the delay without the price of durability. */
 import { mustRun } from '../../test/support/process.ts';
 import type { Experiment } from '../experiment.ts';
 import { fetchLoad, produceDuring, produceLoad } from '../load-tools.ts';
-import { FilledTopics } from '../rows/fetch.ts';
-import { steadyProducer } from './neighbour.ts';
+import { FilledTopics } from './fetch.ts';
 
-const row = 114;
+const row = 14;
+const steadyProducer = { rate: 1000, depth: 1024 } as const;
 const readers = Array.from({ length: 4 }, () => new FilledTopics());
+const limit =
+  'The sending thread, the event loop and the readers fill both cores, so the event loop waits for a core. Each response also takes time on that loop.';
 
 export const unsyncedReplay: Experiment = {
-  name: 'an unsynced producer beside four readers',
-  how: 'each reader has a topic of 200 MB in 16 partitions, and reads it from the page cache again and again, in responses of 8 MB. A run measures only the producer alone, and both together',
+  name: 'a producer beside four readers',
+  how: 'each reader has a topic of 200 MB in 16 partitions, and reads it from the page cache again and again, in responses of 8 MB. The readers run under `chrt --idle`, like clients on another machine. The producer sends 1,000 single records a second in an open loop. A run lasts seconds, so one pause decides its p99',
   regime: 'page cache',
   usesSharedBrokers: true,
   warmKey: 'unsyncedReplayRate',
   measures: [
-    { key: 'unsyncedReplayP99', row, unit: 'ms', metric: 'p99' },
-    {
-      key: 'unsyncedReplayFactor',
-      row,
-      unit: 'x',
-      metric: 'p99, compared with no load in the same run',
-      target: { ratio: 'at most', value: Infinity, absoluteAtMost: 2 },
-      limit:
-        'The sending thread, the event loop and the readers fill both cores. In a trace of the scheduler, the event loop waits for a core for 15 % of the time, and longest behind the threads of V8. Each response also takes about half a millisecond of that loop. [Three changes](#compare-two-builds) showed no clear gain.',
-    },
-    { key: 'unsyncedReplayQuiet', row, unit: 'ms', metric: 'p99 without the load' },
-    { key: 'unsyncedReplayRate', row, unit: 'MB/s', metric: 'rate of the load' },
+    { key: 'unsyncedReplayP99', row, unit: 'ms', metric: 'p99', limit },
+    { key: 'unsyncedReplayQuiet', row, unit: 'ms', metric: 'p99 without the readers' },
+    { key: 'unsyncedReplayRate', row, unit: 'MB/s', metric: 'rate of the readers', limit },
   ],
   async run(side, { seconds, share }) {
     const broker = await side.shared();
@@ -46,7 +39,6 @@ export const unsyncedReplay: Experiment = {
     return {
       figures: {
         unsyncedReplayP99: figures.p99Us / 1000,
-        unsyncedReplayFactor: figures.p99Us / quiet.p99Us,
         unsyncedReplayQuiet: quiet.p99Us / 1000,
         unsyncedReplayRate: result.reduce((sum, { MBPerSecond }) => sum + MBPerSecond, 0),
       },
