@@ -2,9 +2,7 @@
 // only the group coordinator knows which share partitions exist. So the coordinator describes them all in periodic rounds, which
 // makes their leaders load them.
 //
-// A *round* is one pass over all share groups that this broker coordinates. To *describe* a partition is to ask its leader for
-// the counts of its unfinished records. The round discards these counts, because it only needs the leader to load the
-// partition.
+// The answers are discarded, because only the load matters.
 
 import type { BrokerId, TopicId } from '../../../../common/base/brand.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';

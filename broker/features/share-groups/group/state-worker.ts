@@ -5,8 +5,8 @@
 // - A job calls a share coordinator only after the records that request the work are committed.
 // - A job gives up when the machine of its group is replaced, for example because another broker has become the coordinator.
 //
-// The *machine* is the state machine of the group's partition of `__consumer_offsets`. `groups.ask` runs a command on it, and
-// resolves when the result is committed. `isWanted` tells a call to a share coordinator whether to retry.
+// `groups.ask` runs a command on the group's state machine, and resolves when the result is committed.
+// `isWanted` tells a call to a share coordinator whether to retry.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { backoffMs } from '../../../../common/base/backoff.ts';

@@ -1,8 +1,6 @@
 // Reminds leaders of records that wait for their dead letters. A new leader finds such records only when it loads the state, and
 // without members no fetch causes that load. So the broker of the share coordinator asks the leader to describe the partition,
 // which also loads it. Failures are ignored, because the coordinator repeats the reminder periodically.
-//
-// A *dead letter* reports a rejected or undeliverable record in the group's dead-letter topic. The partition leader writes it.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';

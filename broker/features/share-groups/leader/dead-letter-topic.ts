@@ -1,8 +1,6 @@
 // Appends dead letters to their topic (KIP-1191), on this broker or on another one. The name of the topic must have the
 // configured prefix, and the topic must have `errors.deadletterqueue.group.enable=true`. So the settings of a group cannot make
 // the broker write to any other topic.
-//
-// A *dead letter* reports a record that a share group has rejected, or that has used all its deliveries.
 
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';

@@ -1,10 +1,7 @@
 // The long poll of one ShareFetch request. It acquires records only when it is about to respond, so it holds no locks and no
 // buffers while it waits for records.
 //
-// - An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
-//   the member id.
-// - A *driver* (`DeliveryDriver`) reads the log and holds the locks of one share partition. It is closed when the
-//   stored state must be loaded again.
+// A `DeliveryDriver` is closed when the stored state of its share partition must be loaded again.
 
 import { releaseChunks } from '../../../../common/base/chunk.ts';
 import { monotonicAdd } from '../../../../common/base/brand.ts';

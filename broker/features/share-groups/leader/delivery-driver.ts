@@ -3,9 +3,6 @@
 //
 // It never undoes a change. After a failed write or a reset, its `SharePartitionLeader` closes it, and all its locks are gone. The
 // next load creates a new one.
-//
-// An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
-// the member id.
 
 import { releaseChunks } from '../../../../common/base/chunk.ts';
 import { assert } from '../../../../common/base/assert.ts';

@@ -1,9 +1,8 @@
 // Reads record keys ahead of delivery, for a group with order per key. The `DeliveryTracker` takes keys only up to its lock limit.
 // The scanner keeps the remaining keys of its last read, so that it decompresses each batch once.
 //
-// With *order per key*, a record is delivered only after all earlier records with its key are finished. `tracker.scanOffset` is
-// the offset whose key the tracker needs next. `log.limit` is the end of the records that members may get. The *bucket* is the
-// object storage that has the older records of a tiered topic.
+// `tracker.scanOffset` is the offset whose key the tracker needs next. `log.limit` is the end of the records
+// that members may get. See `docs/internals/share-groups.md#decisions`.
 
 import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';

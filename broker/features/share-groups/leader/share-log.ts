@@ -2,8 +2,7 @@
 // transactions itself, but a ShareFetch response has no list of them. So with `read_committed`, the leader leaves their records
 // out.
 //
-// The *bucket* is the object storage that has the older records of a tiered topic. An *order barrier* withholds new records
-// after a change of the partition count, until the groups have read the old ones. It begins at `withheldFrom`.
+// An order barrier begins at `withheldFrom` (`docs/internals/protection.md#order-barriers`).
 
 import { type Chunk, releaseChunks } from '../../../../common/base/chunk.ts';
 import { DecompressionError } from '../../../../common/port/compression.ts';

@@ -4,9 +4,6 @@
 //
 // A leader is not told when a group is reset or deleted. Both need an empty group. So the leader runs a *check* before a new
 // member gets records: it compares its state with the one at the share coordinator, and reloads if that has been replaced.
-//
-// An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
-// the member id.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';

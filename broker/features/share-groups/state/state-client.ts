@@ -1,10 +1,9 @@
 // Sends operations on share state to share coordinators on other brokers.
 //
-// Calls of one turn with the same broker, operation and group share one request. If the limit of requests in flight is reached,
+// Simultaneous calls with the same broker, operation and group share one request. If the limit of requests in flight is reached,
 // further calls queue up and share the next request.
 //
-// A *turn* is the code that runs before the next microtask. An *attempt* is one try of an operation: `StateRouter` does the
-// retries.
+// Calls count as simultaneous until the next microtask. `StateRouter` does the retries.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
@@ -35,7 +34,7 @@ interface AttemptQueue {
   waiting: StateAttempt[];
   /** Number of running loops that send the waiting attempts. Each has one request in flight. */
   senders: number;
-  /** True while a new loop waits for the other calls of this turn, before its first request. */
+  /** True while a new loop waits for simultaneous calls, before its first request. */
   isGathering: boolean;
 }
 

@@ -8,8 +8,7 @@
 //
 // - A log is *continued* if it was emptied and restarted at the end of the objects. Only the next checkpoint of the
 //   disk stores that new position.
-// - A cluster is *superseded* if the bucket has a restore point that its metadata does not know, for example because
-//   another cluster was restored from it. It must then change no object.
+// - A superseded cluster must change no object (`docs/internals/object-storage.md#the-owner-of-a-bucket`).
 //
 // See `docs/internals/histories.md`.
 

@@ -4,11 +4,7 @@
 //
 // A leader has a summary of its objects. A follower lists them at the first question, and newer ones only when a question needs them.
 //
-// The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
-// (`broker/features/bucket/rules/object-summary.ts`).
-//
-// The *local start* is the first offset on this disk. An *order barrier* withholds new records after a change of the
-// partition count, until the groups have read the old ones. A method returns undefined while the answer is unknown.
+// A method returns undefined while the answer is unknown. The terms are in `docs/internals/glossary.md`.
 
 import type { Clock } from '../../../../common/port/clock.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

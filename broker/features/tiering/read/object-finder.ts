@@ -2,11 +2,7 @@
 // offset is enough, so followers need no summary of the objects. A failed read is retried, with another object if there
 // is one. An object counts as missing or damaged only after these retries.
 //
-// The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-// aborted transactions (`broker/features/bucket/rules/object-format.ts`).
-//
-// An object is *valid* for the offsets at which the log has the object's leader epoch. The *local start* is the first
-// offset on this disk, and `log.isRemote` is true for the offsets below it.
+// `log.isRemote` is true below the local start. See `docs/internals/object-storage.md#decisions`.
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';

@@ -1,9 +1,7 @@
 // Downloads consecutive blocks of an object with one request, and verifies them.
 //
-// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
-// - A *plan* (`RangePlan`) names the blocks of one download, and their position in the object.
-// - A *block* is a sequence of whole batches, and the smallest unit that can be verified.
+// A *block* is a sequence of whole batches, and the smallest unit that can be verified. A `RangePlan` names
+// the blocks of one download. See `docs/internals/formats.md#the-bucket`.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import type { Timers } from '../../../../common/port/timers.ts';

@@ -2,11 +2,7 @@
 // keys and trailers tell which objects and blocks can have the record. A leader skips older objects with its summary,
 // so the lookup of a recent time needs no request.
 //
-// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
-// - The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
-//   (`broker/features/bucket/rules/object-summary.ts`).
-// - The *local start* is the first offset on this disk, and `log.isRemote` is true for the offsets below it.
+// `log.isRemote` is true below the local start. The terms are in `docs/internals/glossary.md`.
 
 import { releaseChunks } from '../../../../common/base/chunk.ts';
 import type { Long } from '../../../../common/base/long.ts';

@@ -9,11 +9,7 @@
 // The first range of a reader has 1 MiB. Each following one is twice as large, up to 8 MiB, and up to four are read
 // ahead. When many logs are read at once, each gets smaller and fewer ranges.
 //
-// - A *plan* (`RangePlan`) names the blocks of one download, and their position in the object.
-// - The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-//   aborted transactions (`broker/features/bucket/rules/object-format.ts`).
-// - A *range* is the result of one download: consecutive blocks of one object. A *block* is a sequence of whole
-//   batches.
+// One download gives a range of consecutive blocks of one object (`range-download.ts`).
 
 import type { Timers } from '../../../../common/port/timers.ts';
 import { batchBaseOffset, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';

@@ -6,9 +6,7 @@
 //   damaged   It has the wrong size, or a reader has found wrong bytes
 //   valid     It enters the summary, and replicas may drop their segments for it
 //
-// An object is *kept* if it has records that the log has lost, until `caudal.kept.records.ms` has passed (`keeping-judge.ts`).
-//
-// The *confirmed start* is the log start offset that every replica which can be elected has reached.
+// `keeping-judge.ts` decides which objects are kept. `deletion-delay.ts` explains the confirmed start.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { listingLimits } from '../../bucket/rules/listing-limits.ts';
@@ -28,7 +26,7 @@ export interface SortingRules {
   readonly isDamaged: (key: string) => boolean;
 }
 
-/** The facts of the log that may change between two pages. The *local start* is the first offset on the disk. */
+/** The facts of the log that may change between two pages. */
 export interface SurveyedLog {
   readonly localStartOffset: number;
   readonly logEndOffset: number;

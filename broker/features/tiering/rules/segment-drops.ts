@@ -1,5 +1,4 @@
-// Decides which segments of tiered logs may leave a disk. A *drop* removes the oldest segments of a log, whose records are in the bucket.
-// It moves the *local start*, which is the first offset on the disk.
+// Decides which segments of tiered logs may leave a disk. `../local-retention.ts` drops them.
 
 import { bucketLimits } from '../../../limits.ts';
 import type { ValidOffsets } from '../../bucket/rules/valid-offsets.ts';

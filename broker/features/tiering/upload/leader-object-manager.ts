@@ -11,11 +11,8 @@
 // The first listing builds the summary of the valid objects, and each upload extends it. A failed job is retried
 // without limit, with back-off. A partition without new records and without expired objects makes no request.
 //
-// - The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
-//   (`broker/features/bucket/rules/object-summary.ts`).
-// - `docs/internals/histories.md` explains invalidations and invalid objects.
-// - The *local start* is the first offset on this disk. *Stable* records are those below the last stable offset.
-// - The *garbage* of a listing are the objects that may be deleted.
+// The terms are in `docs/internals/glossary.md`.
+// `docs/internals/histories.md` explains invalidations and invalid objects.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { expiryTime } from '../../../../common/port/clock.ts';

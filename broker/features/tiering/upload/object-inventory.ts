@@ -6,7 +6,7 @@
 //
 // The two short listings decide nothing after a sign of another history. They leave that to `listAll`.
 //
-// A *survey* is the result of one listing. `leader-object-manager.ts` explains the other terms.
+// The terms are in `docs/internals/glossary.md`.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { expiryTime } from '../../../../common/port/clock.ts';

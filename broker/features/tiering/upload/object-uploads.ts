@@ -1,8 +1,7 @@
 // Reads the next object of a log from its segments, and puts it into the bucket. An upload counts only when it is verified: the server has
 // checked its checksum, or it was read back. All uploads share a limit of memory and a rate, and give way to producers.
 //
-// The *trailer* is the index at the end of an object: its blocks of batches, the leader epochs of the log, and its
-// aborted transactions (`broker/features/bucket/rules/object-format.ts`).
+// See `docs/internals/formats.md#the-bucket`.
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import { type Chunk, type ChunkPool, releaseChunks } from '../../../../common/base/chunk.ts';

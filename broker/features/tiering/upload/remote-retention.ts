@@ -1,11 +1,7 @@
 // Presents the objects of a partition to retention as if they were its oldest segments. So the usual retention code
 // decides about them, including retention holds and the reports of records that expired unread.
 //
-// The *summary* is the list of the offset ranges in the bucket that the leader keeps in memory
-// (`broker/features/bucket/rules/object-summary.ts`).
-//
-// The *local start* is the first offset on this disk, and a *gap* is a range below it that no object has. A *retention
-// hold* delays retention for records that a named group has not read.
+// See `docs/internals/object-storage.md#decisions`, and `docs/internals/histories.md#gaps`.
 
 import { partOf } from '../../bucket/rules/object-summary.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';

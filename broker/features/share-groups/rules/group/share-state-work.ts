@@ -5,8 +5,8 @@
 // A partition is assigned only after its initialization is recorded in the group. So a partition that is still `initializing` has
 // no progress to lose, and may be initialized again.
 //
-// A *fold* reduces the partition count of a topic. In its last phase, it *hides* the removed partitions from groups and
-// clients. A deleted topic is *purged* when it can no longer be undeleted. Until then, `catalog.storedById` still finds it.
+// A fold hides its closed partitions from groups before it removes them (`docs/internals/folds.md#phases`).
+// `catalog.storedById` finds a deleted topic until it is purged.
 
 import { assert } from '../../../../../common/base/assert.ts';
 import type { TopicId, WallMs } from '../../../../../common/base/brand.ts';

@@ -27,8 +27,7 @@
 // - The lock limit (`partitionMaxRecordLocks`) counts the unfinished records, and the finished ones until their write is
 //   committed.
 //
-// An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
-// the member id.
+// `../../leader/share-sessions.ts` names the owners.
 
 import { assert } from '../../../../../common/base/assert.ts';
 import { errorCode } from '../../../../../common/protocol/error-codes.ts';

@@ -2,11 +2,7 @@
 // joined, so the records of one fetch usually need one entry. The cost of a change is a binary search, plus the ranges that it
 // touches.
 //
-// An *owner* is the name under which a member holds its record locks. It consists of the principal, the group id and
-// the member id.
-//
-// An offset is *unfinished* until it is acknowledged or archived. In the state `archiving`, its record gets no more deliveries,
-// and waits until it is reported in the dead-letter topic.
+// In the state `archiving`, a record gets no more deliveries, and waits for its dead letter.
 
 import { assert } from '../../../../../common/base/assert.ts';
 

@@ -3,8 +3,7 @@
 // Each assertion compares a new record with the state before it. So it holds for any command and for any stored state, also one
 // that Apache Kafka or an older release has written. A replay asserts nothing, because its records come from the disk.
 //
-// A record is *finished* when it is acknowledged or archived. A *read* is the operation with which a partition leader loads the
-// state, and fences earlier leaders.
+// See `docs/internals/share-groups.md#invariants`.
 
 import { assert } from '../../../../../common/base/assert.ts';
 import type { ShareSnapshotValue } from '../../../../../common/protocol/generated/record/share-snapshot-value.ts';

@@ -7,8 +7,7 @@
 //   cannot commit that record, so it cannot confirm the operation from outdated state.
 //
 // A snapshot has tagged fields (`state-tags.ts`). `offsetsEpochField` is the leader epoch of the data partition in which
-// the start offset was chosen. `initialOffsetField` is the start offset with which the state epoch began. A *fold* is a
-// reduction of the partition count of a topic.
+// the start offset was chosen. `initialOffsetField` is the start offset with which the state epoch began.
 
 import { assert } from '../../../../../common/base/assert.ts';
 import type { Offset, TopicId, WallMs } from '../../../../../common/base/brand.ts';
