@@ -17,10 +17,10 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'fleet3000Cores', text: '3,000 records a second: CPU' },
     { key: 'fleet3000P50', text: 'Median write' },
     { key: 'fleet3000P99', text: 'p99' },
-    { key: 'fleetTlsP99', text: 'p99 with TLS and SCRAM' },
+    { key: 'fleetTlsP99', text: '1,000 records a second: p99 with TLS and SCRAM' },
     { key: 'fleetMemory', text: 'Memory of all brokers' },
     { key: 'fleetVolume500P99', text: 'p99 on volumes with 500 operations a second' },
-    { key: 'fleetWideDuringP99', text: 'p99 during checkpoints of 2,400 partitions' },
+    { key: 'fleetWideDuringP99', text: '2,400 partitions: p99 during checkpoints' },
   ],
   writes: [
     { key: 'defaultAloneP50', text: 'Median of single writes, one broker' },
