@@ -20,7 +20,7 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'fleetTlsP99', text: '1,000 records a second: p99 with TLS and SCRAM' },
     { key: 'fleetMemory', text: 'Memory of all brokers' },
     { key: 'fleetVolume500P99', text: 'p99 on volumes with 500 operations a second' },
-    { key: 'fleetWideDuringP99', text: '2,400 partitions: p99 during checkpoints' },
+    { key: 'fleetWideDuringP99', text: '300 records a second, 2,400 partitions: p99 in checkpoints' },
   ],
   writes: [
     { key: 'defaultAloneP50', text: 'Median of single writes, one broker' },
