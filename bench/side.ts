@@ -9,8 +9,11 @@ import { CaudalCluster } from '../test/support/caudal-cluster.ts';
 import { KafkaCluster } from '../test/support/programs/kafka-cluster.ts';
 import { startKafka } from '../test/support/programs/kafka-peer.ts';
 import type { Peer, PeerName } from '../test/support/peer.ts';
+import { removeFolder, temporaryFolder } from '../test/support/process.ts';
 import { Broker, type Durability, type RegimeConfigs } from './broker.ts';
 import { BrokerCluster } from './broker-cluster.ts';
+import { BrokerProbe } from './fleet/broker-probe.ts';
+import { type FleetCluster, secureListeners, startCaudalNodes } from './fleet/fleet-cluster.ts';
 
 /** Defaults of Kafka's start script. */
 export const kafkaJvmFlags: readonly string[] = [
@@ -64,6 +67,8 @@ export class Side {
   readonly #warm: (broker: Broker) => Promise<void>;
   #shared: Promise<Broker> | undefined;
   #cluster: Promise<BrokerCluster> | undefined;
+  #fleetCluster: Promise<FleetCluster> | undefined;
+  #ownedByCluster = new AsyncDisposableStack();
 
   constructor(options: {
     kind: PeerName;
@@ -135,11 +140,42 @@ export class Side {
 
   /** Returns the long-lived cluster. The first call starts it and warms it up. */
   cluster(): Promise<BrokerCluster> {
-    this.#cluster ??= this.freshCluster().then(async (cluster) => {
+    this.#cluster ??= this.fleetCluster().then(async ({ cluster }) => {
       await this.#warm(cluster.first);
       return cluster;
     });
     return this.#cluster;
+  }
+
+  /** The same cluster without that warm-up, since the fleet has its own. */
+  fleetCluster(): Promise<FleetCluster> {
+    this.#fleetCluster ??= this.freshFleetCluster(this.#ownedByCluster);
+    return this.#fleetCluster;
+  }
+
+  /** `dataFolders` are only for Caudal. */
+  async freshFleetCluster(
+    owned: AsyncDisposableStack,
+    options: Pick<BrokerOptions, 'settings'> & { readonly dataFolders?: readonly string[] } = {},
+  ): Promise<FleetCluster> {
+    const folder = owned.adopt(await temporaryFolder('fleet'), removeFolder);
+    const secure = await secureListeners(clusterSize, folder);
+    const settings = { ...secure.settings, ...this.#settings(options) };
+    const own = async (peers: ReadonlyMap<number, Peer>): Promise<BrokerCluster> =>
+      owned.adopt(await this.#clusterOf(peers), (cluster) => cluster.remove());
+    if (this.kind === 'kafka') {
+      const kafka = { jvmFlags: kafkaJvmFlags, settings, secondListeners: secure.addresses };
+      const { brokers } = await KafkaCluster.start(clusterSize, kafka);
+      return { cluster: await own(brokers), secure, probe: undefined };
+    }
+    const probe = new BrokerProbe(folder);
+    const nodes = secure.addresses.map((address, index) => ({
+      program: [...probe.within, ...this.#program],
+      args: ['--listener', address],
+      settings: { ...settings, ...fixedPlacement },
+      ...(options.dataFolders && { dataFolder: options.dataFolders[index]! }),
+    }));
+    return { cluster: await own(await startCaudalNodes(nodes, owned)), secure, probe };
   }
 
   /** Starts a new cluster of three brokers, each of them also a controller. The caller must remove it. */
@@ -150,7 +186,10 @@ export class Side {
       : CaudalCluster.start(clusterSize, { ...settings, ...fixedPlacement }, undefined, {
           program: this.#program,
         }));
-    const peers: ReadonlyMap<number, Peer> = started.brokers;
+    return this.#clusterOf(started.brokers);
+  }
+
+  async #clusterOf(peers: ReadonlyMap<number, Peer>): Promise<BrokerCluster> {
     const brokers = new Map<number, Broker>();
     for (const [id, peer] of peers) {
       const others = [...peers.keys()].filter((other) => other !== id);
@@ -162,9 +201,12 @@ export class Side {
   }
 
   async stopCluster(): Promise<void> {
-    const cluster = this.#cluster;
+    await Promise.allSettled([this.#cluster, this.#fleetCluster]);
+    const owned = this.#ownedByCluster;
     this.#cluster = undefined;
-    await (await cluster?.catch(() => undefined))?.remove();
+    this.#fleetCluster = undefined;
+    this.#ownedByCluster = new AsyncDisposableStack();
+    await owned.disposeAsync();
   }
 
   async stopShared(): Promise<void> {

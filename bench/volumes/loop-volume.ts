@@ -78,3 +78,9 @@ export async function deviceBytesOf({ device }: LoopVolume): Promise<number> {
   const fields = (await readFile(`/sys/dev/block/${device}/stat`, 'utf8')).trim().split(/\s+/);
   return Number(fields[6]) * sectorBytes;
 }
+
+/** All write operations that the device has completed, including those of the journal. */
+export async function deviceWritesOf({ device }: LoopVolume): Promise<number> {
+  const fields = (await readFile(`/sys/dev/block/${device}/stat`, 'utf8')).trim().split(/\s+/);
+  return Number(fields[4]);
+}

@@ -1,5 +1,5 @@
 /**
- * A new cgroup in which the kernel limits the writes to one volume. It needs root, and the controller `blkio` of cgroup v1.
+ * A new cgroup in which the kernel limits the writes to volumes. It needs root, and the controller `blkio` of cgroup v1.
  *
  * The limit holds for direct writes and for syncs of its processes. The background write-back of the kernel is not limited.
  */
@@ -20,10 +20,7 @@ export async function throttleWrites(
   bytesPerSecond: number,
   owned: AsyncDisposableStack,
 ): Promise<WriteThrottle> {
-  const parent = /^\d+:blkio:(.*)$/m.exec(await readFile('/proc/self/cgroup', 'utf8'))?.[1];
-  if (parent === undefined) throw new Error('a limit of bandwidth needs the controller blkio of cgroup v1');
-  const group = await mkdtemp(join('/sys/fs/cgroup/blkio', parent, 'caudal-bench-'));
-  owned.defer(() => rmdir(group));
+  const group = await newGroup(owned);
   await writeFile(join(group, 'blkio.throttle.write_bps_device'), `${device} ${bytesPerSecond}`);
   const members = join(group, 'cgroup.procs');
   const script = 'echo $$ > "$0" && find "$1" -name "*.log" -exec sync --data {} +';
@@ -31,4 +28,33 @@ export async function throttleWrites(
     add: (pid) => writeFile(members, String(pid)),
     syncSegments: () => mustRun('sh', ['-c', script, members, folder]),
   };
+}
+
+export interface OperationThrottle {
+  /** The process must end before the throttle is disposed. */
+  add(pid: number): Promise<void>;
+  /** Sets the write operations a second of each volume. Undefined removes the limit. */
+  limit(perSecond: number | undefined): Promise<void>;
+}
+
+export async function throttleOperations(
+  volumes: readonly LoopVolume[],
+  owned: AsyncDisposableStack,
+): Promise<OperationThrottle> {
+  const group = await newGroup(owned);
+  return {
+    add: (pid) => writeFile(join(group, 'cgroup.procs'), String(pid)),
+    async limit(perSecond) {
+      for (const { device } of volumes)
+        await writeFile(join(group, 'blkio.throttle.write_iops_device'), `${device} ${perSecond ?? 0}`);
+    },
+  };
+}
+
+async function newGroup(owned: AsyncDisposableStack): Promise<string> {
+  const parent = /^\d+:blkio:(.*)$/m.exec(await readFile('/proc/self/cgroup', 'utf8'))?.[1];
+  if (parent === undefined) throw new Error('a limit of writes needs the controller blkio of cgroup v1');
+  const group = await mkdtemp(join('/sys/fs/cgroup/blkio', parent, 'caudal-bench-'));
+  owned.defer(() => rmdir(group));
+  return group;
 }

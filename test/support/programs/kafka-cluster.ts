@@ -6,6 +6,8 @@ import { kafkaNode, type KafkaOptions, type KafkaPeer, reserveKafkaPorts } from 
 interface KafkaClusterOptions extends Pick<KafkaOptions, 'settings' | 'jvmFlags'> {
   readonly hostOf?: (id: number) => BrokerHost;
   readonly dataFolderOf?: (id: number) => string;
+  /** host:port of a further listener of each node. Its name is PLAINTEXT2. */
+  readonly secondListeners?: readonly string[];
 }
 
 export class KafkaCluster {
@@ -19,14 +21,29 @@ export class KafkaCluster {
   /** Resolves when all nodes serve. All of them vote from the start. */
   static async start(
     size: number,
-    { settings = {}, jvmFlags, hostOf = () => thisMachine, dataFolderOf }: KafkaClusterOptions = {},
+    {
+      settings = {},
+      jvmFlags,
+      hostOf = () => thisMachine,
+      dataFolderOf,
+      secondListeners,
+    }: KafkaClusterOptions = {},
   ): Promise<KafkaCluster> {
     const ids = Array.from({ length: size }, (_, index) => index + 1);
     const ports = await Promise.all(ids.map(() => reserveKafkaPorts()));
     const controllers = ports.map(({ controller }, index) => `${hostOf(index + 1).address}:${controller}`);
     const voters = controllers.map((address, index) => `${index + 1}@${address}:${newUuid()}`);
     const clusterId = newUuid();
-    const common = { roles: 'broker,controller', clusterId, controllers, settings } as const;
+    const common = { roles: 'broker,controller', clusterId, controllers } as const;
+    const settingsOf = (id: number): typeof settings => {
+      if (secondListeners === undefined) return settings;
+      const listeners = [
+        `PLAINTEXT://${hostOf(id).address}:${ports[id - 1]!.broker}`,
+        `CONTROLLER://${controllers[id - 1]}`,
+        `PLAINTEXT2://${secondListeners[id - 1]}`,
+      ].join();
+      return { ...settings, listeners, 'advertised.listeners': listeners };
+    };
     const format = ['--initial-controllers', voters.join()];
     const flags = jvmFlags === undefined ? {} : { jvmFlags };
     const nodes = await Promise.all(
@@ -36,6 +53,7 @@ export class KafkaCluster {
           ...flags,
           id,
           format,
+          settings: settingsOf(id),
           ports: ports[id - 1]!,
           host: hostOf(id),
           dataFolder: dataFolderOf?.(id),

@@ -1,0 +1,206 @@
+/**
+ * Rows 1 and 2: many small clients on the shared clusters, plain and with TLS and SCRAM.
+ *
+ * Most windows have no checkpoint, so a median of windows would hide the checkpoints. The figures that depend on them are therefore
+ * pooled: they come from all windows of a side together, and all its readings get the same value.
+ */
+import { tmpdir } from 'node:os';
+import { mustRun } from '../../test/support/process.ts';
+import type { Experiment } from '../experiment.ts';
+import { figure } from '../figures.ts';
+import { costsOf, residentBytesOf } from '../process-facts.ts';
+import type { Side } from '../side.ts';
+import { Fleet, type FleetOptions, type FleetWindow, recordBytes, windowSeconds } from './fleet.ts';
+import {
+  causeFigures,
+  causeMeasures,
+  fleetExperiment,
+  type FleetFigures,
+  type FleetMeasure,
+  type FleetRun,
+  inRow,
+  ofCaudal,
+} from './fleet-experiment.ts';
+import { type FleetWrite, percentileOf } from './writes.ts';
+
+const rates = [300, 1000, 3000];
+const usualRate = 1000;
+const warmUpSeconds = { kafka: 360, caudal: 90 };
+const tlsWarmUpSeconds = { kafka: 120, caudal: 20 };
+const warmUpParts = 6;
+/** This many windows of Caudal at one rate contain a checkpoint of each broker. If necessary, the last of them lasts longer. */
+const windowsForCheckpoint = 3;
+const regime = 'page cache (Kafka), durable (Caudal)';
+
+/** The windows of one side at one rate. */
+class WindowSeries {
+  readonly windows: FleetWindow[] = [];
+  readonly #fleet: Fleet;
+  readonly #isCaudal: boolean;
+  readonly #key: string;
+  readonly #rate: number;
+
+  constructor(fleet: Fleet, side: Side, key: string, rate: number) {
+    this.#fleet = fleet;
+    this.#isCaudal = side.kind === 'caudal';
+    this.#key = key;
+    this.#rate = rate;
+  }
+
+  get writes(): FleetWrite[] {
+    return this.windows.flatMap(({ writes }) => writes);
+  }
+
+  async next({ findsCauses = false } = {}): Promise<FleetFigures> {
+    const fleet = this.#fleet;
+    const needsCheckpoint = this.#isCaudal && this.windows.length + 1 === windowsForCheckpoint;
+    const during = (): Promise<unknown> =>
+      Promise.all([fleet.wait(windowSeconds), needsCheckpoint && fleet.untilCheckpointed(this.windows)]);
+    const window = await (findsCauses && this.#isCaudal
+      ? fleet.watchedWindow(this.#rate, during)
+      : fleet.window(this.#rate, during));
+    this.windows.push(window);
+    return {
+      [`${this.#key}Cores`]: window.cores,
+      [`${this.#key}P50`]: percentileOf(window.writes, 50),
+      [`${this.#key}PerCore`]: (window.acknowledgedPerSecond * recordBytes) / 1e6 / window.cores,
+    };
+  }
+
+  pooled(): FleetFigures {
+    return {
+      [`${this.#key}P99`]: percentileOf(this.writes, 99),
+      [`${this.#key}CheckpointTime`]: this.#fleet.checkpointPercent(this.windows),
+    };
+  }
+}
+
+function seriesMeasures(key: string, rate: number): FleetMeasure[] {
+  const at = `at ${figure(rate)} records/s`;
+  return [
+    {
+      key: `${key}Cores`,
+      unit: 'cores',
+      metric: `CPU ${at}`,
+      ...(rate === 300 && { target: { ratio: 'at most', value: 0.3 } }),
+    },
+    { key: `${key}P50`, unit: 'ms', metric: `p50 ${at}` },
+    { key: `${key}P99`, unit: 'ms', metric: `p99 ${at}`, target: { ratio: 'at most', value: 0.5 } },
+    { key: `${key}CheckpointTime`, unit: '%', metric: `time in checkpoints ${at}`, oursOnly: true },
+  ];
+}
+
+/** After each run, the pooled figures replace those of the side's earlier readings. */
+function pooling(run: FleetRun, pooled: () => FleetFigures): FleetRun {
+  const readings: FleetFigures[] = [];
+  return async () => {
+    const figures = await run();
+    // Otherwise the kernel would write this side's pages during the windows of the other side.
+    await mustRun('sync', ['--file-system', tmpdir()]);
+    readings.push(figures);
+    const latest = pooled();
+    for (const reading of readings) Object.assign(reading, latest);
+    return figures;
+  };
+}
+
+async function sharedFleet(side: Side, options: FleetOptions, owned: AsyncDisposableStack): Promise<Fleet> {
+  const on = await side.fleetCluster();
+  const afterClients = owned.use(new AsyncDisposableStack());
+  const { fleet, topics } = await Fleet.connect(on, options, owned);
+  for (const topic of topics) afterClients.defer(() => on.cluster.first.deleteTopic(topic));
+  return fleet;
+}
+
+/** Returns figures that compare the last part of the warm-up with the part before it. */
+async function warmUp(fleet: Fleet, seconds: number): Promise<FleetFigures> {
+  const parts = (count: number): Promise<FleetWindow> =>
+    fleet.window(usualRate, () => fleet.wait((seconds * count) / warmUpParts));
+  await parts(warmUpParts - 2);
+  const earlier = await parts(1);
+  const last = await parts(1);
+  return {
+    fleetLastMinute: (100 * last.cores) / earlier.cores,
+    fleetLastMinuteP50: (100 * percentileOf(last.writes, 50)) / percentileOf(earlier.writes, 50),
+  };
+}
+
+/** The fleets of both sides, while row 1 runs. */
+const connected = new Set<Fleet>();
+
+export const plainFleet: Experiment = fleetExperiment({
+  name: 'many small clients',
+  how: `100 producers send single records of ${recordBytes} bytes at random times to 240 partitions, and 20 groups read them. Three brokers have a replica each, with acks=all and min.insync.replicas=2. The warm-up at 1,000 records/s is fixed: six minutes for Kafka, ${warmUpSeconds.caudal} s for Caudal. A window lasts ${windowSeconds} s. The p99, the disk bytes and the causes come from all windows together`,
+  regime,
+  usesSharedClusters: true,
+  measures: inRow(1, [
+    ...rates.flatMap((rate) => seriesMeasures(`fleet${rate}`, rate)),
+    { key: 'fleetDiskBytes', unit: 'KB', metric: 'disk writes for a record at 300 records/s' },
+    { key: 'fleetMemory', unit: 'MB', metric: 'memory of the three brokers' },
+    { key: 'fleetLastMinute', unit: '%', metric: 'CPU in the last sixth of the warm-up ÷ the sixth before' },
+    {
+      key: 'fleetLastMinuteP50',
+      unit: '%',
+      metric: 'p50 in the last sixth of the warm-up ÷ the sixth before',
+    },
+    ...ofCaudal([
+      { key: 'fleetRestingCores', unit: 'cores', metric: 'CPU that the resting other side used meanwhile' },
+      ...rates.map((rate) => ({
+        key: `fleet${rate}PerCore`,
+        unit: 'MB/s',
+        metric: `rate for each core at ${figure(rate)} records/s`,
+      })),
+      ...causeMeasures('fleetSlow', 'slowest 1 % at 1,000 records/s'),
+    ]),
+  ]),
+  async start(side, { share }, owned) {
+    const fleet = await sharedFleet(side, { share }, owned);
+    connected.add(fleet);
+    owned.defer(() => void connected.delete(fleet));
+    const gains = await warmUp(fleet, warmUpSeconds[side.kind]);
+    const low = new WindowSeries(fleet, side, 'fleet300', 300);
+    const usual = new WindowSeries(fleet, side, 'fleet1000', 1000);
+    const high = new WindowSeries(fleet, side, 'fleet3000', 3000);
+    const run: FleetRun = async () => {
+      const resting = [...connected].flatMap((other) => (other === fleet ? [] : other.pids));
+      const startedMs = performance.now();
+      // The low rate comes last, so that a JVM has little left to compile when it rests.
+      const { result, cpuSeconds } = await costsOf(resting, async () => ({
+        ...(await high.next()),
+        ...(await usual.next({ findsCauses: true })),
+        ...(await low.next()),
+      }));
+      return {
+        ...gains,
+        ...result,
+        fleetRestingCores: (cpuSeconds * 1000) / (performance.now() - startedMs),
+        fleetMemory: (await residentBytesOf(...fleet.pids)) / 1e6,
+      };
+    };
+    return pooling(run, () => ({
+      ...low.pooled(),
+      ...usual.pooled(),
+      ...high.pooled(),
+      ...causeFigures('fleetSlow', usual.writes, fleet.events()),
+      fleetDiskBytes:
+        low.windows.reduce((sum, { diskBytes }) => sum + diskBytes, 0) / low.writes.length / 1000,
+    }));
+  },
+});
+
+export const secureFleet: Experiment = fleetExperiment({
+  name: 'many small clients with TLS and SCRAM',
+  how: `The load of row 1 on a second listener of the same clusters, with TLS 1.3 and SCRAM-SHA-256. Replication stays plain. After row 1, Kafka gets two more minutes of warm-up, and Caudal ${tlsWarmUpSeconds.caudal} s. The logins happen in that time`,
+  regime,
+  usesSharedClusters: true,
+  measures: inRow(2, seriesMeasures('fleetTls', usualRate)),
+  async start(side, { share }, owned) {
+    const fleet = await sharedFleet(side, { share, isSecure: true }, owned);
+    await fleet.window(usualRate, () => fleet.wait(tlsWarmUpSeconds[side.kind]));
+    const series = new WindowSeries(fleet, side, 'fleetTls', usualRate);
+    return pooling(
+      () => series.next(),
+      () => series.pooled(),
+    );
+  },
+});

@@ -1,0 +1,61 @@
+/** Runs the Go program in load/, whose header describes the lines that it reads and prints. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { adopt } from '../../test/support/process.ts';
+import { buildGo } from '../../test/support/programs/go.ts';
+import type { FleetWrite } from './writes.ts';
+
+const leaveMs = 10_000;
+
+export class LoadProcess {
+  readonly #child: ChildProcess;
+  readonly #lines: AsyncIterator<string>;
+  readonly #closed: Promise<unknown>;
+  #errors = '';
+
+  private constructor(child: ChildProcess) {
+    this.#child = child;
+    this.#lines = createInterface({ input: child.stdout! })[Symbol.asyncIterator]();
+    this.#closed = new Promise((resolve) => child.once('close', resolve));
+    child.stderr!.on('data', (text: Buffer) => (this.#errors = `${this.#errors}${text}`.slice(-2000)));
+    // `#nextLine` reports the end of the program, with its reason.
+    child.stdin!.on('error', () => undefined);
+  }
+
+  static async connect(
+    flags: Readonly<Record<string, string | number>>,
+    owned: AsyncDisposableStack,
+  ): Promise<LoadProcess> {
+    const folder = await buildGo('bench-fleet', join(import.meta.dirname, 'load'));
+    const args = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
+    const load = new LoadProcess(adopt(spawn(join(folder, 'fleet'), args)));
+    owned.defer(() => load.#close());
+    await load.#nextLine();
+    return load;
+  }
+
+  start(recordsPerSecond: number): void {
+    this.#child.stdin!.write(`${recordsPerSecond}\n`);
+  }
+
+  /** Returns the writes since `start`. Rejects unless all of them get acknowledged and read. */
+  async stop(): Promise<FleetWrite[]> {
+    this.#child.stdin!.write('stop\n');
+    return JSON.parse(await this.#nextLine()) as FleetWrite[];
+  }
+
+  async #nextLine(): Promise<string> {
+    const line = await this.#lines.next();
+    if (line.done !== true) return line.value;
+    await this.#closed;
+    throw new Error(`the fleet has failed: ${this.#errors}`);
+  }
+
+  async #close(): Promise<void> {
+    this.#child.stdin!.end();
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), leaveMs);
+    await this.#closed;
+    clearTimeout(timer);
+  }
+}
