@@ -8,7 +8,7 @@ import { AdminClient } from './admin-client.ts';
 export type Durability = 'durable' | 'page cache';
 
 /** Settings of each kind of broker for each regime, by their Kafka names. */
-export type RegimeConfigs = Readonly<
+type RegimeConfigs = Readonly<
   Record<PeerName, Readonly<Record<Durability, Readonly<Record<string, string>>>>>
 >;
 

@@ -3,6 +3,7 @@ import { agedLimited } from './aged/limited.ts';
 import { powerCut } from './aged/power-cut.ts';
 import { agedStarts } from './aged/starts.ts';
 import type { Experiment } from './experiment.ts';
+import { fleetOnOwnClusters, fleetOnSharedClusters } from './fleet/rows.ts';
 import type { Options } from './options.ts';
 import { accidents } from './rows/accidents.ts';
 import { catchUp } from './rows/catch-up.ts';
@@ -18,10 +19,12 @@ import { unsyncedReplay } from './rows/unsynced-replay.ts';
 import { writeCosts } from './rows/writes.ts';
 
 export const experiments: readonly Experiment[] = [
+  fleetOnSharedClusters,
   replicated,
   catchUp,
   // Its kills make a JVM cold, so it is the last one on the shared clusters.
   failover,
+  fleetOnOwnClusters,
   singleWrites,
   fetch,
   writeCosts,

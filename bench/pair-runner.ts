@@ -66,7 +66,7 @@ export async function runPairs(experiment: Experiment, options: PairOptions): Pr
       await options.theirs.shared();
       await options.ours.shared();
     }
-    if (experiment.usesSharedClusters === true) {
+    if (experiment.usesSharedClusters === true && experiment.warmUp !== false) {
       await options.theirs.cluster();
       await options.ours.cluster();
     }

@@ -5,12 +5,11 @@
  * one long-lived, warmed-up broker, and one such cluster of three brokers. Experiments that need a new process start their own.
  */
 import { caudalCommand, startCaudal } from '../test/support/caudal.ts';
-import { CaudalCluster } from '../test/support/caudal-cluster.ts';
 import { KafkaCluster } from '../test/support/programs/kafka-cluster.ts';
 import { startKafka } from '../test/support/programs/kafka-peer.ts';
 import type { Peer, PeerName } from '../test/support/peer.ts';
 import { removeFolder, temporaryFolder } from '../test/support/process.ts';
-import { Broker, type Durability, type RegimeConfigs } from './broker.ts';
+import { Broker, type Durability } from './broker.ts';
 import { BrokerCluster } from './broker-cluster.ts';
 import { BrokerProbe } from './fleet/broker-probe.ts';
 import { type FleetCluster, secureListeners, startCaudalNodes } from './fleet/fleet-cluster.ts';
@@ -26,12 +25,6 @@ export const kafkaJvmFlags: readonly string[] = [
   '-XX:+ExplicitGCInvokesConcurrent',
 ];
 
-/** Broker settings for topics that are created automatically, such as `__consumer_offsets`. */
-const regimeSettings: RegimeConfigs = {
-  kafka: { durable: { 'log.flush.interval.messages': '1' }, 'page cache': {} },
-  caudal: { durable: {}, 'page cache': { 'log.flush.mode': 'replicated' } },
-};
-
 const clusterSize = 3;
 /** The experiments choose leaders and replicas. Caudal would spread them evenly. */
 const fixedPlacement = { 'auto.replica.rebalance.enable': 'false' };
@@ -40,12 +33,8 @@ const fixedPlacement = { 'auto.replica.rebalance.enable': 'false' };
 const commonSettings = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.num.partitions': '50' };
 
 export interface BrokerOptions {
-  /** Durability of internal topics. Absent: the default of each broker. */
-  readonly regime?: Durability;
   /** Settings by their Kafka names. */
   readonly settings?: Readonly<Record<string, string>>;
-  /** host:port of a further listener of a single broker. Its name is PLAINTEXT2. */
-  readonly secondListener?: string;
   /** The data folder of a single broker of Caudal. Default: a temporary one. */
   readonly dataFolder?: string;
 }
@@ -99,13 +88,11 @@ export class Side {
   /** Starts a new broker with an empty data folder. The caller must remove it. */
   async fresh(options: BrokerOptions = {}): Promise<Broker> {
     const settings = this.#settings(options);
-    const { secondListener, dataFolder } = options;
-    const args = secondListener === undefined ? [] : ['--listener', secondListener];
+    const { dataFolder } = options;
     const peer = await (this.kind === 'kafka'
-      ? startKafka({ jvmFlags: kafkaJvmFlags, settings, secondListener })
+      ? startKafka({ jvmFlags: kafkaJvmFlags, settings })
       : startCaudal({
           settings,
-          args,
           program: this.#program,
           ...(dataFolder === undefined ? {} : { dataFolder }),
         }));
@@ -129,10 +116,9 @@ export class Side {
     }
   }
 
-  #settings({ regime, settings }: BrokerOptions): Record<string, string> {
+  #settings({ settings }: BrokerOptions): Record<string, string> {
     return {
       ...commonSettings,
-      ...(regime && regimeSettings[this.kind][regime]),
       ...settings,
       ...this.build?.settings,
     };
@@ -153,7 +139,7 @@ export class Side {
     return this.#fleetCluster;
   }
 
-  /** `dataFolders` are only for Caudal. */
+  /** Starts three brokers, each of them also a controller. `dataFolders` are only for Caudal. */
   async freshFleetCluster(
     owned: AsyncDisposableStack,
     options: Pick<BrokerOptions, 'settings'> & { readonly dataFolders?: readonly string[] } = {},
@@ -176,17 +162,6 @@ export class Side {
       ...(options.dataFolders && { dataFolder: options.dataFolders[index]! }),
     }));
     return { cluster: await own(await startCaudalNodes(nodes, owned)), secure, probe };
-  }
-
-  /** Starts a new cluster of three brokers, each of them also a controller. The caller must remove it. */
-  async freshCluster(options: BrokerOptions = {}): Promise<BrokerCluster> {
-    const settings = this.#settings(options);
-    const started = await (this.kind === 'kafka'
-      ? KafkaCluster.start(clusterSize, { jvmFlags: kafkaJvmFlags, settings })
-      : CaudalCluster.start(clusterSize, { ...settings, ...fixedPlacement }, undefined, {
-          program: this.#program,
-        }));
-    return this.#clusterOf(started.brokers);
   }
 
   async #clusterOf(peers: ReadonlyMap<number, Peer>): Promise<BrokerCluster> {

@@ -1,6 +1,6 @@
 /**
  * Tests that the load tools check their arguments and the responses, and that experiments produce a complete report. It checks no
- * performance, because other processes disturb a machine that runs tests. The short form runs two rows, with Caudal on both sides.
+ * performance, because other processes disturb a machine that runs tests. The short form runs three rows, with Caudal on both sides.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -93,6 +93,7 @@ function testRows(what: string, rows: readonly number[], reason = skip, on = cau
 }
 
 testRows('a producer, alone and beside readers,', [5, 14]);
+testRows('many small clients with TLS', [2], await skipWithout('go'));
 
 test('a comparison of builds starts the named checkout, with the settings of its side', {
   skip,
@@ -112,6 +113,7 @@ if (isLongForm) {
   const { sides } = parseOptions([], process.env);
   const withoutJava = await skipWithout('cc', 'java');
   testRows('Apache Kafka', [6, 7, 12], withoutJava, sides);
+  testRows('many small clients', [1, 4], await skipWithout('go'));
   testRows('single brokers', [13, 18]);
   testRows('clusters', [8, 9, 10, 15, 17]);
   testRows('an aged broker', [19, 20, 21], skipWithoutMemoryLimit);

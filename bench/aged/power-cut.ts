@@ -43,7 +43,7 @@ export const powerCut: Experiment = {
   async run(side, { share }) {
     if (!side.ours) return { figures: {} };
     await using owned = new AsyncDisposableStack();
-    const volume = await mountVolume('ext4', owned);
+    const volume = await mountVolume(owned);
     const peer = await startCaudal({ dataFolder: join(volume.folder, 'data') });
     owned.defer(() => peer.remove());
     const broker = new Broker('caudal', peer);

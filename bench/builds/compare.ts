@@ -8,6 +8,7 @@ import { removeFolder, temporaryFolder } from '../../test/support/process.ts';
 import type { Experiment, Measure, Reading } from '../experiment.ts';
 import { experiments, selected } from '../experiments.ts';
 import { figure, markdownTable } from '../figures.ts';
+import { fleetOnOwnClusters } from '../fleet/rows.ts';
 import type { BuildOptions, ComparedBuilds, Options } from '../options.ts';
 import { firstRead } from '../rows/first-read.ts';
 import { limitedVolume } from '../rows/limited-volume.ts';
@@ -19,6 +20,7 @@ import { warmUp } from '../warm-up.ts';
 /** These get all their brokers from their side. An experiment that starts a broker by itself would compare a build with itself. */
 const comparable: readonly Experiment[] = [
   ...experiments.filter((one) => one.usesSharedBrokers || one.usesSharedClusters === true),
+  ...fleetOnOwnClusters,
   start,
   firstRead,
   limitedVolume,
@@ -84,7 +86,8 @@ export async function alternate(
   sides: Both<Side>,
   { pairs, seconds, bytesMax, share }: Options,
 ): Promise<Both<Reading>[]> {
-  const uncounted = experiment.usesSharedClusters === true ? 2 : 1;
+  const warmUpPairs = experiment.usesSharedClusters === true ? 2 : 1;
+  const uncounted = experiment.warmUp === false ? 0 : warmUpPairs;
   const size = { seconds, bytesMax, share };
   const all: Both<Reading>[] = [];
   try {

@@ -4,8 +4,6 @@
  * Most windows have no checkpoint, so a median of windows would hide the checkpoints. The figures that depend on them are therefore
  * pooled: they come from all windows of a side together, and all its readings get the same value.
  */
-import { tmpdir } from 'node:os';
-import { mustRun } from '../../test/support/process.ts';
 import type { Experiment } from '../experiment.ts';
 import { figure } from '../figures.ts';
 import { costsOf, residentBytesOf } from '../process-facts.ts';
@@ -91,12 +89,11 @@ function seriesMeasures(key: string, rate: number): FleetMeasure[] {
 }
 
 /** After each run, the pooled figures replace those of the side's earlier readings. */
-function pooling(run: FleetRun, pooled: () => FleetFigures): FleetRun {
+function pooling(fleet: Fleet, run: FleetRun, pooled: () => FleetFigures): FleetRun {
   const readings: FleetFigures[] = [];
   return async () => {
     const figures = await run();
-    // Otherwise the kernel would write this side's pages during the windows of the other side.
-    await mustRun('sync', ['--file-system', tmpdir()]);
+    await fleet.settle();
     readings.push(figures);
     const latest = pooled();
     for (const reading of readings) Object.assign(reading, latest);
@@ -137,9 +134,15 @@ export const plainFleet: Experiment = fleetExperiment({
     ...rates.flatMap((rate) => seriesMeasures(`fleet${rate}`, rate)),
     { key: 'fleetDiskBytes', unit: 'KB', metric: 'disk writes for a record at 300 records/s' },
     { key: 'fleetMemory', unit: 'MB', metric: 'memory of the three brokers' },
-    { key: 'fleetLastMinute', unit: '%', metric: 'CPU in the last sixth of the warm-up ÷ the sixth before' },
+    {
+      key: 'fleetLastMinute',
+      isContext: true,
+      unit: '%',
+      metric: 'CPU in the last sixth of the warm-up ÷ the sixth before',
+    },
     {
       key: 'fleetLastMinuteP50',
+      isContext: true,
       unit: '%',
       metric: 'p50 in the last sixth of the warm-up ÷ the sixth before',
     },
@@ -177,7 +180,7 @@ export const plainFleet: Experiment = fleetExperiment({
         fleetMemory: (await residentBytesOf(...fleet.pids)) / 1e6,
       };
     };
-    return pooling(run, () => ({
+    return pooling(fleet, run, () => ({
       ...low.pooled(),
       ...usual.pooled(),
       ...high.pooled(),
@@ -199,6 +202,7 @@ export const secureFleet: Experiment = fleetExperiment({
     await fleet.window(usualRate, () => fleet.wait(tlsWarmUpSeconds[side.kind]));
     const series = new WindowSeries(fleet, side, 'fleetTls', usualRate);
     return pooling(
+      fleet,
       () => series.next(),
       () => series.pooled(),
     );

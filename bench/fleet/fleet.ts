@@ -3,11 +3,13 @@
  *
  * Invariant: a write counts in the window in which it was planned, however late its acknowledgement comes.
  */
+import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createTopics } from '../../client/admin/admin.ts';
 import { setScramCredential } from '../../client/admin/scram-credentials.ts';
 import { nodeCryptography } from '../../common/os/cryptography.ts';
 import { ownClient } from '../../test/support/own-client.ts';
+import { mustRun } from '../../test/support/process.ts';
 import { costsOf } from '../process-facts.ts';
 import { probeDelayMs } from './broker-probe.ts';
 import type { CauseEvent } from './causes.ts';
@@ -20,12 +22,15 @@ export const recordBytes = 500;
 export const windowSeconds = 12;
 /** The load runs for this time before a window, so that the window does not begin with empty queues. */
 const leadInSeconds = 0.5;
+const smokeShare = 0.1;
 const producersPerTopic = 5;
 const checkpointWaitMsMax = 300_000;
+const restingCoresMax = 0.3;
+const settleSecondsMax = 5;
 const login = { user: 'fleet', password: 'fleet-secret' };
 
 export interface FleetOptions {
-  /** Factor for all durations. Below 0.1, the fleet has 2 topics instead of 20. */
+  /** Factor for all durations. Below `smokeShare`, the fleet has 2 topics instead of 20. */
   readonly share: number;
   readonly partitionsPerTopic?: number;
   readonly isSecure?: boolean;
@@ -62,7 +67,10 @@ export class Fleet {
     const client = owned.adopt(ownClient(cluster.bootstrap), (one) => one.close());
     if (isSecure)
       await setScramCredential(client, nodeCryptography, { ...login, mechanism: 'SCRAM-SHA-256' });
-    const topics = Array.from({ length: share < 0.1 ? 2 : 20 }, (_, index) => `fleet-${Date.now()}-${index}`);
+    const topics = Array.from(
+      { length: share < smokeShare ? 2 : 20 },
+      (_, index) => `fleet-${Date.now()}-${index}`,
+    );
     const configs = new Map([['min.insync.replicas', '2']]);
     for (const name of topics) {
       const [created] = await createTopics(client, [{ name, partitions, replicationFactor: 3, configs }]);
@@ -91,7 +99,7 @@ export class Fleet {
 
   /** Sends `rate` records a second until `during` resolves. */
   async window(rate: number, during: () => Promise<unknown>): Promise<FleetWindow> {
-    this.#load.start(rate);
+    await this.#load.start(rate);
     await this.wait(leadInSeconds);
     const fromMs = Date.now();
     const { cpuSeconds, diskBytes } = await costsOf(this.pids, during);
@@ -114,6 +122,17 @@ export class Fleet {
     const window = await this.window(rate, during);
     await sleep(probeDelayMs);
     return window;
+  }
+
+  /** Keeps dirty pages and the backlog of a compiler out of the windows of the other side. */
+  async settle(): Promise<void> {
+    // A smoke test must not wait for the pages of other tests.
+    if (this.#share < smokeShare) return;
+    await mustRun('sync', ['--file-system', tmpdir()]);
+    for (let second = 1; second <= settleSecondsMax * this.#share; second += 1) {
+      const { cpuSeconds } = await costsOf(this.pids, () => sleep(1000));
+      if (cpuSeconds <= restingCoresMax) return;
+    }
   }
 
   events(): CauseEvent[] {

@@ -70,7 +70,7 @@ export const fleetOnLimitedVolumes: Experiment = fleetExperiment({
   measures: inRow(3, ofCaudal(limits.flatMap(measuresOf))),
   async start(side, { share }, owned) {
     const volumes: LoopVolume[] = [];
-    while (volumes.length < 3) volumes.push(await mountVolume('ext4', owned));
+    while (volumes.length < 3) volumes.push(await mountVolume(owned));
     const throttle = await throttleOperations(volumes, owned);
     const on = await side.freshFleetCluster(owned, {
       settings: {

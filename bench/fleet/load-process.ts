@@ -35,8 +35,9 @@ export class LoadProcess {
     return load;
   }
 
-  start(recordsPerSecond: number): void {
+  async start(recordsPerSecond: number): Promise<void> {
     this.#child.stdin!.write(`${recordsPerSecond}\n`);
+    await this.#nextLine();
   }
 
   /** Returns the writes since `start`. Rejects unless all of them get acknowledged and read. */

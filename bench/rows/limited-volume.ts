@@ -23,7 +23,7 @@ type VolumeRun = () => Promise<Record<string, number>>;
 const flush = ({ folder }: LoopVolume): Promise<unknown> => mustRun('sync', ['--file-system', folder]);
 
 async function prepare(side: Side, size: Size, owned: AsyncDisposableStack): Promise<VolumeRun> {
-  const volume = await mountVolume('ext4', owned);
+  const volume = await mountVolume(owned);
   const throttle = await throttleWrites(volume, limitMBPerSecond * 1e6, owned);
   const broker = await side.fresh({ dataFolder: join(volume.folder, 'data') });
   owned.defer(() => broker.peer.remove());

@@ -1,4 +1,4 @@
-/** A new file system on a loop device, whose image is a sparse file on the disk of the benchmark. It needs Linux and root. */
+/** A new ext4 with a journal on a loop device, whose image is a sparse file on the disk of the benchmark. It needs Linux and root. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdir, readFile } from 'node:fs/promises';
@@ -7,18 +7,9 @@ import type { Peer } from '../../test/support/peer.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../test/support/process.ts';
 import { commandProbe, installPackage } from '../../test/support/programs/debian-package.ts';
 
-const fileSystems = {
-  // A lazy initialization would write during the measurement.
-  ext4: {
-    tool: 'mkfs.ext4',
-    from: 'e2fsprogs',
-    flags: ['-O', 'has_journal', '-E', 'lazy_itable_init=0,lazy_journal_init=0'],
-  },
-  XFS: { tool: 'mkfs.xfs', from: 'xfsprogs', flags: [] },
-} as const;
+/** A lazy initialization would write during the measurement. */
+const formatFlags = ['-O', 'has_journal', '-E', 'lazy_itable_init=0,lazy_journal_init=0'];
 const sectorBytes = 512;
-
-export type FileSystemName = keyof typeof fileSystems;
 
 export interface LoopVolume {
   readonly folder: string;
@@ -27,15 +18,14 @@ export interface LoopVolume {
   readonly device: string;
 }
 
-export async function mountVolume(name: FileSystemName, owned: AsyncDisposableStack): Promise<LoopVolume> {
-  const { tool, from, flags } = fileSystems[name];
-  await installPackage(from, commandProbe(tool));
+export async function mountVolume(owned: AsyncDisposableStack): Promise<LoopVolume> {
+  await installPackage('e2fsprogs', commandProbe('mkfs.ext4'));
   const work = owned.adopt(await temporaryFolder('volume'), removeFolder);
   const image = join(work, 'image');
   const folder = join(work, 'mounted');
   await mkdir(folder);
   await mustRun('truncate', ['--size', '32G', image]);
-  await mustRun(tool, ['-q', ...flags, image]);
+  await mustRun('mkfs.ext4', ['-q', ...formatFlags, image]);
   await mustRun('mount', ['-o', 'loop', image, folder]);
   const unmountAtExit = (): void => void spawnSync('umount', ['--lazy', folder]);
   process.prependListener('exit', unmountAtExit);

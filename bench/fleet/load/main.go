@@ -1,9 +1,9 @@
 // Many small producers, and one consumer group for each topic. Producers send at random times with a fixed mean rate, and do not
 // wait for earlier answers. Latency counts from the planned time.
 //
-// The program prints "ready" when all groups have their partitions. A line on stdin with a rate starts the load, and the next line
-// stops it. When all records are acknowledged and read, the program prints their times as one line of JSON. The clients stay
-// connected until stdin ends. A failed write, or a record that is not read exactly once, ends the program with exit code 1.
+// The program prints "ready" when all groups have their partitions. A line on stdin with a rate starts the load, and gets the answer
+// "started". The next line stops it. When all records are acknowledged and read, the program prints their times as one line of JSON.
+// The clients stay connected until stdin ends. A failed write or an unread record ends the program with exit code 1.
 package main
 
 import (
@@ -108,6 +108,8 @@ func connect(topics []string) *fleet {
 		f.producers = append(f.producers, newClient(
 			kgo.DefaultProduceTopic(topics[n%len(topics)]),
 			kgo.ProducerLinger(0),
+			// A cold broker can take long to create its partitions.
+			kgo.UnknownTopicRetries(-1),
 			kgo.ProducerBatchCompression(kgo.NoCompression()),
 		))
 	}
@@ -139,7 +141,9 @@ func (f *fleet) consume(consumer *kgo.Client) {
 func (f *fleet) produce(rate float64, stop *atomic.Int64) []*write {
 	writes := []*write{}
 	value := make([]byte, *recordBytes)
-	for next := time.Now(); stop.Load() == 0 || next.UnixNano() < stop.Load(); {
+	next := time.Now()
+	fmt.Println("started")
+	for stop.Load() == 0 || next.UnixNano() < stop.Load() {
 		planned := next
 		time.Sleep(time.Until(planned))
 		one := &write{PlannedMs: float64(planned.UnixMicro()) / 1000}
