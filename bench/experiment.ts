@@ -21,6 +21,8 @@ export interface Target {
 export interface Measure {
   /** Name of the figure in a reading. Unique among all experiments. */
   readonly key: string;
+  /** For a figure that comes from all runs together: its value in a single run, which decides who won a pair. */
+  readonly pairKey?: string;
   readonly row: number;
   readonly metric: string;
   readonly unit: string;

@@ -1,8 +1,9 @@
-/** Tests the order of the runs before the counted pairs. */
+/** Tests the order of the runs before the counted pairs, and who wins a pair. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Experiment } from './experiment.ts';
-import { runPairs } from './pair-runner.ts';
+import { leaderOf } from './figures.ts';
+import { resultOf, runPairs } from './pair-runner.ts';
 import type { Side } from './side.ts';
 
 function side(ours: boolean): Side {
@@ -44,4 +45,17 @@ test('Caudal has every fourth run of a warm-up, whose minimum counts once for ea
   assert.equal(await orderWith(kafka), 'kkkkckkkkckkkkc pause kckc');
   assert.equal(await orderWith(kafka), 'kkkkckk pause kckc');
   assert.equal(await orderWith(side(false)), 'kkkkckkkkckkkkc pause kckc');
+});
+
+test('a figure of all runs together gives Caudal no lead if it lost one of the runs', () => {
+  const measure = { key: 'all', pairKey: 'one', row: 1, metric: 'p99', unit: 'ms' };
+  const leaderWith = (runs: number[]): string => {
+    const pairs = runs.map((one) => ({
+      theirs: { figures: { all: 100, one: 100 } },
+      ours: { figures: { all: 99, one } },
+    }));
+    return leaderOf(resultOf(measure, pairs));
+  };
+  assert.equal(leaderWith([50, 99]), 'ours');
+  assert.equal(leaderWith([50, 120]), 'neither');
 });

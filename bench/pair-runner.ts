@@ -164,7 +164,10 @@ export function resultOf(measure: Measure, pairs: readonly Pair[]): MeasureResul
   if (ours.length === 0 || measure.oursOnly === true) {
     return ours.length === 0 ? { measure } : { measure, ours: spreadOf(ours) };
   }
-  const ratios = ours.map((value, index) => (value === theirs[index] ? 1 : value / theirs[index]!));
+  const key = measure.pairKey ?? measure.key;
+  const ratios = pairs.map(({ ours: { figures: own }, theirs: { figures: other } }) =>
+    own[key] === other[key] ? 1 : own[key]! / other[key]!,
+  );
   // A count of Kafka can be zero, and JSON has no infinity.
   const ratio = spreadOf(ratios.map((one) => Math.min(one, Number.MAX_SAFE_INTEGER)));
   return { measure, theirs: spreadOf(theirs), ours: spreadOf(ours), ratio };

@@ -61,6 +61,7 @@ class WindowSeries {
     return {
       [`${this.#key}Cores`]: window.cores,
       [`${this.#key}P50`]: percentileOf(window.writes, 50),
+      [`${this.#key}WindowP99`]: percentileOf(window.writes, 99),
       [`${this.#key}PerCore`]: (window.acknowledgedPerSecond * recordBytes) / 1e6 / window.cores,
     };
   }
@@ -83,7 +84,13 @@ function seriesMeasures(key: string, rate: number): FleetMeasure[] {
       ...(rate === 300 && { target: { ratio: 'at most', value: 0.3 } }),
     },
     { key: `${key}P50`, unit: 'ms', metric: `p50 ${at}` },
-    { key: `${key}P99`, unit: 'ms', metric: `p99 ${at}`, target: { ratio: 'at most', value: 0.5 } },
+    {
+      key: `${key}P99`,
+      pairKey: `${key}WindowP99`,
+      unit: 'ms',
+      metric: `p99 ${at}`,
+      target: { ratio: 'at most', value: 0.5 },
+    },
     { key: `${key}CheckpointTime`, unit: '%', metric: `time in checkpoints ${at}`, oursOnly: true },
   ];
 }
@@ -111,9 +118,10 @@ async function sharedFleet(side: Side, options: FleetOptions, owned: AsyncDispos
 
 /** Returns figures that compare the last part of the warm-up with the part before it. */
 async function warmUp(fleet: Fleet, seconds: number): Promise<FleetFigures> {
-  const parts = (count: number): Promise<FleetWindow> =>
-    fleet.window(usualRate, () => fleet.wait((seconds * count) / warmUpParts));
-  await parts(warmUpParts - 2);
+  const parts = (count: number, rate = usualRate): Promise<FleetWindow> =>
+    fleet.window(rate, () => fleet.wait((seconds * count) / warmUpParts));
+  await parts(warmUpParts - 3);
+  await parts(1, Math.max(...rates));
   const earlier = await parts(1);
   const last = await parts(1);
   return {
@@ -127,12 +135,12 @@ const connected = new Set<Fleet>();
 
 export const plainFleet: Experiment = fleetExperiment({
   name: 'many small clients',
-  how: `100 producers send single records of ${recordBytes} bytes at random times to 240 partitions, and 20 groups read them. Three brokers have a replica each, with acks=all and min.insync.replicas=2. The warm-up at 1,000 records/s is fixed: six minutes for Kafka, ${warmUpSeconds.caudal} s for Caudal. A window lasts ${windowSeconds} s. The p99, the disk bytes and the causes come from all windows together`,
+  how: `100 producers send single records of ${recordBytes} bytes at random times to 240 partitions, and 20 groups read them. Three brokers have a replica each, with acks=all and min.insync.replicas=2. The producers neither linger nor compress. The warm-up is fixed: six minutes for Kafka, ${warmUpSeconds.caudal} s for Caudal. A sixth of it has 3,000 records/s, and the rest 1,000. A window lasts ${windowSeconds} s. The p99, the disk bytes and the causes come from all windows together`,
   regime,
   usesSharedClusters: true,
   measures: inRow(1, [
     ...rates.flatMap((rate) => seriesMeasures(`fleet${rate}`, rate)),
-    { key: 'fleetDiskBytes', unit: 'KB', metric: 'disk writes for a record at 300 records/s' },
+    { key: 'fleetDiskBytes', unit: 'KB', metric: 'direct writes and dirtied pages for a record at 300 records/s' },
     { key: 'fleetMemory', unit: 'MB', metric: 'memory of the three brokers' },
     {
       key: 'fleetLastMinute',
@@ -146,8 +154,13 @@ export const plainFleet: Experiment = fleetExperiment({
       unit: '%',
       metric: 'p50 in the last sixth of the warm-up ÷ the sixth before',
     },
+    {
+      key: 'fleetRestingCores',
+      isContext: true,
+      unit: 'cores',
+      metric: 'CPU that the resting other side used meanwhile',
+    },
     ...ofCaudal([
-      { key: 'fleetRestingCores', unit: 'cores', metric: 'CPU that the resting other side used meanwhile' },
       ...rates.map((rate) => ({
         key: `fleet${rate}PerCore`,
         unit: 'MB/s',

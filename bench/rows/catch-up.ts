@@ -23,6 +23,11 @@ async function filledTopic(
   return { copied, wireBytes };
 }
 
+function rateOf(steps: readonly ProduceFigures[]): number {
+  const total = (key: 'seconds' | 'requests'): number => steps.reduce((sum, step) => sum + step[key], 0);
+  return total('requests') / total('seconds');
+}
+
 export const catchUp: Experiment = {
   name: 'empty follower',
   how: 'a topic with 1 GB in 16 partitions gets a second replica, as a planned move without a throttle. Meanwhile clients write to another topic of the same leader, with the load of row 8 and default settings. Their speed is compared with that before the copy',
@@ -54,18 +59,20 @@ export const catchUp: Experiment = {
     const regime = side.defaultRegime;
     const { copied, wireBytes } = await filledTopic(cluster, regime, bytesMax);
     const topic = await broker.createTopic({ partitions, regime });
-    const before = await produceLoad(broker.port, { ...load, topic, seconds });
+    const step = (): Promise<ProduceFigures> =>
+      produceLoad(broker.port, { ...load, topic, seconds: stepSeconds });
+    const before: ProduceFigures[] = [];
+    while (before.length * stepSeconds < seconds) before.push(await step());
 
     const replicas = ids.slice(0, 2);
     const started = performance.now();
     await broker.withClient((client) => client.reassign(copied, partitions, replicas));
     const steps: ProduceFigures[] = [];
     await cluster.untilInSync([copied], replicas, async () => {
-      steps.push(await produceLoad(broker.port, { ...load, topic, seconds: stepSeconds }));
+      steps.push(await step());
     });
     const catchUpSpeed = wireBytes / 1000 / (performance.now() - started);
-    const total = (key: 'seconds' | 'requests'): number => steps.reduce((sum, step) => sum + step[key], 0);
-    const catchUpLoss = (100 * before.requestsPerSecond) / (total('requests') / total('seconds'));
+    const catchUpLoss = (100 * rateOf(before)) / rateOf(steps);
     const cleanUp = async (): Promise<void> => {
       for (const name of [copied, topic]) await broker.deleteTopic(name);
     };

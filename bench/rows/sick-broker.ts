@@ -20,8 +20,6 @@ const warmUpMs = { kafka: 60_000, caudal: 30_000 };
 const settleMs = 10_000;
 /** Longer than the 45 s after which Kafka has dropped a silent follower. */
 const sickMs = 50_000;
-/** A record that waits this long shows the sickness. */
-const slowMs = 1_000;
 const limit =
   'Kafka waits for no disk, so it does not notice a slow one. Caudal waits for the healthy disks.';
 
@@ -47,19 +45,6 @@ async function latenciesFor(cluster: SickCluster, ms: number): Promise<number[]>
   return cluster.writer.latenciesSince(since);
 }
 
-/** Returns the longest wait of a record. Ends before `limitMs` if writes were slow, and have since been normal for `settleMs`. */
-async function watch({ writer }: SickCluster, since: number, limitMs: number): Promise<number> {
-  for (;;) {
-    await sleep(Math.max(0, Math.min(2_000, since + limitMs - Date.now())));
-    const writes = await writer.writesSince(since);
-    const now = Date.now();
-    const waits = writes.map(({ plannedAt, ackedAt = now }) => ({ ms: ackedAt - plannedAt, ackedAt }));
-    const slow = waits.filter(({ ms }) => ms >= slowMs);
-    const isOver = slow.length > 0 && slow.every(({ ackedAt }) => now - ackedAt >= settleMs);
-    if (isOver || now - since >= limitMs) return Math.max(...waits.map(({ ms }) => ms));
-  }
-}
-
 async function recover(cluster: SickCluster): Promise<void> {
   await cluster.heal();
   await cluster.untilWhole();
@@ -78,7 +63,8 @@ async function figuresOf(
     await settle();
     const since = Date.now();
     await sickness(cluster, await cluster.controllerId());
-    const longestMs = await watch(cluster, since, sickMs * share);
+    await sleep(sickMs * share);
+    const longestMs = Math.max(...(await cluster.writer.latenciesSince(since)));
     await recover(cluster);
     return longestMs;
   };
@@ -101,7 +87,7 @@ async function figuresOf(
 
 export const sickBroker: Experiment = {
   name: 'one sick broker',
-  how: 'Each of three brokers has its own network namespace, clock, and ext4 on a loop device behind FUSE. An idempotent producer of librdkafka writes 30 records of 1 KB a second to six partitions with three replicas and min.insync.replicas=2, after a warm-up with 500 a second: 60 s for Kafka, and 30 s for Caudal. Latency counts from the planned time. The active controller gets one sickness after the other, and the cluster recovers in between. A median is that of 10 s. A stall or a cut lasts until writes have been normal again for 10 s, and at most 50 s. So a wait of 50 s has not ended by itself. The clock is wrong for 10 s, and retention runs every 2 s',
+  how: 'Each of three brokers has its own network namespace, clock, and ext4 on a loop device behind FUSE. An idempotent producer of librdkafka writes 30 records of 1 KB a second to six partitions with three replicas and min.insync.replicas=2, after a warm-up with 500 a second: 60 s for Kafka, and 30 s for Caudal. Latency counts from the planned time. The active controller gets one sickness after the other, and the cluster recovers in between. A median is that of 10 s. A stall or a cut lasts 50 s. So a wait of 50 s has not ended by itself. The clock is wrong for 10 s, and retention runs every 2 s',
   regime: 'page cache (Kafka), durable (Caudal)',
   usesSharedBrokers: false,
   warmUp: false,
