@@ -77,7 +77,7 @@ function wantedVoters(situation: VoterSituation): VoterSet | undefined {
   // A repair passes through an even number of voters, so it begins only while all of them answer.
   if (voters.size === 1 || inactive !== undefined) return undefined;
   // The successor joins first here too. Without one, the quorum gets smaller.
-  if (spread.dependOnOneGroup(voters.voters))
+  if (spread.dependOnOneDomain(voters.voters))
     return candidate !== undefined && spread.hasRoomFor(candidate, voters.voters)
       ? voters.with(candidate)
       : withoutSurplus();

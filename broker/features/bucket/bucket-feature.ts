@@ -1,7 +1,7 @@
 // Raises `caudal.remote.version` before the first upload. The controller refuses while a node of the cluster cannot read objects.
 //
-// `caudal.remote.version` is a feature level in the metadata of the cluster, like Kafka's `metadata.version`. To
-// *raise* it is to set it to 1 with UpdateFeatures. No broker uploads before that.
+// `caudal.remote.version` is a feature level in the metadata of the cluster, like Kafka's `metadata.version`.
+// UpdateFeatures upgrades it to 1. No broker uploads before that.
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';

@@ -1,9 +1,9 @@
 // After a loss of records, clients may still know ids that the log of the registry no longer has. So the registry skips ids: a *jump*.
 //
-// The metadata counts the losses, and that count survives them. The log stores a *mark*: the sum of all jumps that it has had. The leader
-// skips the difference before its next write. If a loss takes a jump with it, the mark is lost too, and the next jump includes both.
+// The metadata counts the losses, and that count survives them. The log stores the total of its jumps, in the field `mark`. The leader
+// skips the difference before its next write. If a loss takes a jump with it, the total is lost too, and the next jump includes both.
 //
-// A volume snapshot takes the count back too. So the mark ends with `@` and the id of the volumes, if the
+// A volume snapshot takes the count back too. So the total ends with `@` and the id of the volumes, if the
 // registry is given one, and a new id counts as a loss.
 //
 // The size of a jump protects the ids of older releases, which had no reservations (`id-reservations.ts`) and no ranges.
@@ -18,19 +18,19 @@ export const idsPerLoss = 10_000;
 /** A restore also forgets the losses that were counted after its point. So it must skip more ids than their jumps did. */
 const idsPerRestore = 100_000;
 
-/** Returns the jump that a log with this mark lacks. The mark of another cluster, from which the log was copied, does not count. */
+/** Returns the jump that a log with this total lacks. The total of another cluster, from which the log was copied, does not count. */
 export function missingJump(
   image: Pick<MetadataImage, 'configs'>,
   clusterId: string,
-  mark: string | undefined,
+  total: string | undefined,
   volumesId: string,
 ): IdSkip | undefined {
   // The generation counts the restores of this cluster.
   const wanted = generationOf(image) * idsPerRestore + (schemaLossesOf(image) ?? 0) * idsPerLoss;
   const prefix = `${clusterId}:`;
-  const done = mark?.startsWith(prefix) === true ? Number.parseInt(mark.slice(prefix.length), 10) : 0;
+  const done = total?.startsWith(prefix) === true ? Number.parseInt(total.slice(prefix.length), 10) : 0;
   const suffix = volumesId === '' ? '' : `@${encodeURIComponent(volumesId)}`;
-  if (wanted === done && (mark ?? '').endsWith(suffix)) return undefined;
+  if (wanted === done && (total ?? '').endsWith(suffix)) return undefined;
   // The log can be ahead of the metadata only if the metadata itself has lost records.
   const count = wanted > done ? wanted - done : idsPerLoss;
   return {

@@ -16,7 +16,7 @@ test('a GUID that no record has is found after the catch-up, also without a lead
 
   assert.equal(directory.schemaOf('', 1)?.text, '"int"');
   assert.equal(directory.schemaOf('', guid), undefined);
-  assert.equal(await directory.catchUp(), 'No leader.');
+  assert.deepEqual(await directory.catchUp(), { kind: 'unavailable', message: 'No leader.' });
   assert.equal(directory.schemaOf('', guid)?.text, '"int"');
   assert.ok(directory.belongsTo('s', guid));
 });

@@ -12,7 +12,7 @@ import { contextOf } from './rules/subject-names.ts';
 import { completeGuidIndex } from './service/guid-index.ts';
 import { wholeStoredSchema } from './service/schema-texts.ts';
 import type { RegistryLog } from './service/service-ports.ts';
-import type { SchemaDirectory, SchemaHandle } from './rules/schema-directory.ts';
+import type { SchemaDirectory, SchemaHandle, SchemaLoadResult } from './rules/schema-directory.ts';
 
 /** `scope` is a subject or the prefix of a context. Each context has its own ids, and may have its own schema with a GUID. */
 function storedSchema(state: RegistryState, scope: string, handle: SchemaHandle): StoredSchema | undefined {
@@ -62,12 +62,12 @@ export class RegistryDirectory implements SchemaDirectory {
     return schemas.some((schema) => schema !== undefined && state.versionsIn(target, schema).length > 0);
   }
 
-  async catchUp(): Promise<string | undefined> {
+  async catchUp(): Promise<SchemaLoadResult> {
     const result = await this.#log.catchUp();
     const state = this.#log.localState();
     if (state !== undefined) await completeGuidIndex(state, this.#timers);
     this.#hasIndexedGuids ||= state !== undefined || !('message' in result);
-    return 'message' in result ? result.message : undefined;
+    return 'message' in result ? result : { kind: 'loaded' };
   }
 
   /**

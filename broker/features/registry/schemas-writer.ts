@@ -147,7 +147,7 @@ export class SchemasWriter {
       if (problem !== undefined) return unavailable(problem);
       // Two steps may have to come first: a jump over lost ids (`id-jumps.ts`), and a reservation of the new id (`id-reservations.ts`).
       // After either one, the loop decides again.
-      const jump = missingJump(image(), clusterId, state.skipMark, this.#options.volumesId);
+      const jump = missingJump(image(), clusterId, state.jumpTotal, this.#options.volumesId);
       if (jump === undefined && stored !== undefined && lacksReservation(image(), stored)) {
         if (await this.#reserve(place, stored, deadline)) continue;
         return notReserved;

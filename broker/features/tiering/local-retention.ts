@@ -5,8 +5,8 @@
 // This code also rolls segments early. Only sealed segments can be removed, and `segment.bytes` may exceed the local
 // retention or the whole disk.
 //
-// The *local start* is the first offset on this disk. Older records are only in the bucket. A *drop* removes segments
-// and moves the local start, but not the log start offset, so consumers can still read the records.
+// Dropping segments moves the local log start offset (KIP-405), the first offset on this disk. Older records are only in the bucket.
+// The log start offset stays, so consumers can still read them.
 
 import { assert } from '../../../common/base/assert.ts';
 import { expiryTime } from '../../../common/port/clock.ts';

@@ -22,7 +22,7 @@ import { guidHeader, withId } from '../../../test/support/wire/schema-marks.ts';
 import { effectiveTopicConfig, noConfigLayers } from '../../core/config/effective-config.ts';
 import { validationLimits } from '../../limits.ts';
 import { BatchJudge, type BatchJudgeOptions, type JudgedTopic } from './batch-judge.ts';
-import type { SchemaDirectory, SchemaHandle } from '../registry/rules/schema-directory.ts';
+import type { SchemaDirectory, SchemaHandle, SchemaLoadResult } from '../registry/rules/schema-directory.ts';
 
 const avro: WholeSchema = {
   type: 'AVRO',
@@ -42,7 +42,7 @@ class TestDirectory implements SchemaDirectory {
   lookups = 0;
   subjectLookups = 0;
   catchUps = 0;
-  onCatchUp: () => Promise<string | undefined> = () => Promise.resolve(undefined);
+  onCatchUp: () => Promise<SchemaLoadResult> = () => Promise.resolve({ kind: 'loaded' });
 
   add(subject: string, handle: SchemaHandle, schema = avro): void {
     this.schemas.set(`${/^:.*:/.exec(subject)?.[0] ?? ''}${handle}`, schema);
@@ -63,7 +63,7 @@ class TestDirectory implements SchemaDirectory {
     return this.versions.has(`${subject} ${handle}`);
   }
 
-  catchUp(): Promise<string | undefined> {
+  catchUp(): Promise<SchemaLoadResult> {
     this.catchUps++;
     return this.onCatchUp();
   }
@@ -156,7 +156,7 @@ test('a cached verdict follows a deletion, and a registration that arrives durin
   assert.deepEqual(await fixture.faults(record(withId(1))), ['0 refused wrong-subject']);
   fixture.directory.onCatchUp = async () => {
     fixture.directory.add('orders-value', 2);
-    return undefined;
+    return { kind: 'loaded' };
   };
   assert.deepEqual(await fixture.faults(record(withId(2))), []);
 });
@@ -298,7 +298,7 @@ test('the settings decide for each kind of fault whether it is refused or report
 
 test('a value that is only reported does not save a wrong key, also while the registry is unavailable', async () => {
   const fixture = new Fixture({ ...keys, 'caudal.schema.content': 'report' });
-  fixture.directory.onCatchUp = () => Promise.resolve('no leader');
+  fixture.directory.onCatchUp = () => Promise.resolve({ kind: 'unavailable', message: 'no leader' });
   const records = [record(withId(9)), record(null, { key: Buffer.from('text') })];
   assert.deepEqual(await fixture.faults(...records), ['0 reported unchecked', '1 refused no-id']);
   assert.deepEqual(await fixture.faults(record(withId(9)), record(null, { key: withId(8) })), [
@@ -344,13 +344,13 @@ test('decompressed batches that wait have a common limit of memory, which their 
     decompress: () => Promise.resolve(batch.subarray(batchHeaderBytes)),
   };
   const fixture = new Fixture(values, { compression });
-  const caughtUp = Promise.withResolvers<undefined>();
+  const caughtUp = Promise.withResolvers<SchemaLoadResult>();
   fixture.directory.onCatchUp = () => caughtUp.promise;
   const packed = batchOf([record('')], { attributes: compressionCodec.gzip });
   const first = fixture.verdict(packed);
   while (fixture.directory.catchUps === 0) await nextTurn();
   assert.match((await fixture.verdict(packed))[0]!.message, /too many batches/);
-  caughtUp.resolve(undefined);
+  caughtUp.resolve({ kind: 'loaded' });
   assert.deepEqual(summary(await first), ['0 refused unknown-id']);
   assert.deepEqual(summary(await fixture.verdict(packed)), ['0 refused unknown-id']);
 });

@@ -18,7 +18,7 @@ import { AcceptedSchemas, type TypesByIndexes } from './rules/accepted-schemas.t
 import { BatchScan, type ContentGroup, faultsMax, type SchemaFault } from './rules/batch-scan.ts';
 import { type BatchVerdict, isFinal, uncheckedFault } from './rules/batch-verdict.ts';
 import { fieldRulesOf } from './rules/field-rules.ts';
-import type { SchemaDirectory } from '../registry/rules/schema-directory.ts';
+import type { SchemaDirectory, SchemaLoadResult } from '../registry/rules/schema-directory.ts';
 
 export interface BatchJudgeOptions {
   readonly directory: SchemaDirectory;
@@ -163,11 +163,11 @@ export class BatchJudge {
         continue;
       }
       if (state.kind === 'needs-catch-up') scan.onCatchUp();
-      const failure = await (state.kind === 'needs-types'
+      const load = await (state.kind === 'needs-types'
         ? this.#loadTypes(state.schema)
         : directory.catchUp());
-      if (failure === undefined) continue;
-      faults.push(uncheckedFault(state.rules.onWrongId, failure));
+      if (load.kind === 'loaded') continue;
+      faults.push(uncheckedFault(state.rules.onWrongId, load.message));
       if (state.rules.onWrongId === 'refused') break;
       // The value is only reported, but the keys may be enforced.
       scan.skip(state.rules);
@@ -175,10 +175,10 @@ export class BatchJudge {
     return [...scan.faults, ...faults].sort((one, other) => one.index - other.index);
   }
 
-  /** Loads the names of a schema's record types, for subjects that are named after them. Returns the reason if that fails. */
-  async #loadTypes(schema: WholeSchema): Promise<string | undefined> {
+  /** Loads the names of a schema's record types, for subjects that are named after them. */
+  async #loadTypes(schema: WholeSchema): Promise<SchemaLoadResult> {
     const result = await this.#options.checks.recordTypes(schema);
-    if (result.kind === 'unavailable') return result.message;
+    if (result.kind === 'unavailable') return { kind: 'unavailable', message: result.message };
     // A stored schema that does not parse has no record type, and so it belongs to no subject of such a topic.
     const types = result.kind === 'done' ? result.value : [];
     const byIndexes = new Map<string, RecordType[]>();
@@ -188,7 +188,7 @@ export class BatchJudge {
       byIndexes.set(key, [...(byIndexes.get(key) ?? []), type]);
     }
     this.#recordTypes.set(schema, byIndexes);
-    return undefined;
+    return { kind: 'loaded' };
   }
 
   async #contentFaults(

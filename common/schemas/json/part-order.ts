@@ -4,24 +4,24 @@
  */
 import type { CombinedShape, SchemaPart, Shape } from './shape.ts';
 
-/** A shorter list needs no index, and a mark that more parts have tells too little. */
+/** A shorter list needs no index, and a key that more parts have tells too little. */
 const fewPartsMax = 8;
 /** A `$ref` can make a combination a part of itself. */
-const markDepthMax = 4;
+const keyDepthMax = 4;
 
-/** The *marks* of a shape are what tells it from its neighbours: a constant, the names of properties, or a constant of a property. */
-function marksOf(shape: Shape, depth = 0): string[] {
-  if (depth > markDepthMax) return [];
+/** The index keys of a shape tell it from its neighbours: a constant, the names of properties, or a constant of a property. */
+function keysOf(shape: Shape, depth = 0): string[] {
+  if (depth > keyDepthMax) return [];
   if (shape.kind === 'enum') return [...shape.values.values().take(fewPartsMax)];
   if (shape.kind === 'string' && shape.pattern !== undefined) return [shape.pattern];
   if (shape.kind === 'combined')
     return shape.parts.length > fewPartsMax
       ? []
-      : shape.parts.flatMap((part) => marksOf(part.shape, depth + 1));
+      : shape.parts.flatMap((part) => keysOf(part.shape, depth + 1));
   if (shape.kind !== 'object') return [];
   return [...shape.properties].flatMap(([name, part]) => [
     name,
-    ...(part.shape.kind === 'object' ? [] : marksOf(part.shape, depth + 1)).map((mark) => `${name}=${mark}`),
+    ...(part.shape.kind === 'object' ? [] : keysOf(part.shape, depth + 1)).map((key) => `${name}=${key}`),
   ]);
 }
 
@@ -29,13 +29,13 @@ export class PartOrder {
   readonly #indexes = new Map<Shape, Map<string, number[]>>();
   readonly #lastFits = new Map<Shape, number>();
 
-  /** The parts that have the rarest mark of `partner`. */
+  /** The parts that have the rarest key of `partner`. */
   *likely(combined: CombinedShape, partner: Shape): Generator<SchemaPart> {
     if (combined.parts.length <= fewPartsMax) return;
     const index = this.#indexOf(combined);
     let rarest: readonly number[] | undefined;
-    for (const mark of marksOf(partner)) {
-      const positions = index.get(mark) ?? [];
+    for (const key of keysOf(partner)) {
+      const positions = index.get(key) ?? [];
       if (positions.length > 0 && positions.length < (rarest?.length ?? fewPartsMax)) rarest = positions;
     }
     for (const at of rarest ?? []) yield combined.parts[at]!;
@@ -58,9 +58,9 @@ export class PartOrder {
     if (index === undefined) {
       index = new Map();
       for (const [at, { shape }] of combined.parts.entries())
-        for (const mark of marksOf(shape)) {
-          const positions = index.get(mark) ?? [];
-          if (positions.length < fewPartsMax) index.set(mark, [...positions, at]);
+        for (const key of keysOf(shape)) {
+          const positions = index.get(key) ?? [];
+          if (positions.length < fewPartsMax) index.set(key, [...positions, at]);
         }
       this.#indexes.set(combined, index);
     }

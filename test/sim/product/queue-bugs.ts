@@ -98,8 +98,8 @@ const bugs: readonly PlantedBug[] = [
   {
     name: 'a record is archived although its dead letter was refused',
     file: `${leader}/dead-letters.ts`,
-    find: "if (typeof topic === 'string') return topic;",
-    replace: "if (typeof topic === 'string') return 1;",
+    find: "if (lookup.kind === 'failed') return lookup;",
+    replace: "if (lookup.kind === 'failed') return { kind: 'sent', count: 1 };",
     expects: /has lost its dead letter/,
     seed: 2,
   },

@@ -1,7 +1,7 @@
 // What the metadata knows about the schema registry and its topic. All brokers and controllers use it, also those without a registry.
 //
-// The registry is *on* while any registered broker has it, also a fenced one. So its topic is protected from the first step of a rolling
-// change that turns it on, until the last step of one that turns it off.
+// The registry is enabled while any registered broker has it, also a fenced one. So its topic is protected from the first step of a rolling
+// change that enables it, until the last step of one that disables it.
 //
 // `caudal dev` has a registry that its user has not asked for. It must not lock out another registry, so it adopts no topic: it owns
 // `_schemas` only if the topic has `caudal.registry.owned=true`. It gives that setting to the topic that it creates.

@@ -77,7 +77,7 @@ export class RegistryState {
   #savedCharacters = 0;
   #skippedId = 0;
   #revision = 0;
-  #skipMark: string | undefined;
+  #jumpTotal: string | undefined;
 
   get counts(): RegistryCounts {
     return this.#counts;
@@ -96,8 +96,8 @@ export class RegistryState {
   }
 
   /** Tells for which losses of records the registry has already skipped ids (`../id-jumps.ts`). */
-  get skipMark(): string | undefined {
-    return this.#skipMark;
+  get jumpTotal(): string | undefined {
+    return this.#jumpTotal;
   }
 
   /** The id after which a new context begins. */
@@ -231,7 +231,7 @@ export class RegistryState {
     if (decoded.kind === 'highestId') this.#raiseHighestId(decoded.context, decoded.id);
     else if (decoded.kind === 'skippedIds') {
       this.#skippedId = Math.max(this.#skippedId, decoded.id);
-      this.#skipMark = decoded.mark;
+      this.#jumpTotal = decoded.mark;
     } else {
       this.#put(this.#spellings.note(record.key, decoded, this.#currentEntry), offset);
       if (decoded.value !== undefined || record.value === null) return 'applied';

@@ -89,12 +89,12 @@ function joined(value: unknown): string {
 }
 
 const hashedRuleFields = 'name doc kind mode type tags params expr onSuccess onFailure'.split(' ');
-const mark = '\u0001';
+const flag = '\u0001';
 
 function joinedRule(rule: SchemaRuleJson): string {
   const whole: SchemaRuleJson = { ...ruleDefaults, ...rule };
   return (
-    hashedRuleFields.map((field) => joined(whole[field])).join('') + (whole['disabled'] === true ? mark : '')
+    hashedRuleFields.map((field) => joined(whole[field])).join('') + (whole['disabled'] === true ? flag : '')
   );
 }
 
@@ -106,10 +106,10 @@ export function guidOf(content: SchemaContent): string {
   const { metadata, ruleSet } = content;
   let contract = '';
   if (metadata !== undefined)
-    contract += mark + [metadata.tags, metadata.properties, metadata.sensitive].map(joined).join('');
+    contract += flag + [metadata.tags, metadata.properties, metadata.sensitive].map(joined).join('');
   if (ruleSet !== undefined) {
     const rules = rulePhases.flatMap((phase) => ruleSet[phase] ?? []);
-    contract += mark + rules.map(joinedRule).join('') + (ruleSet.enableAt ?? '');
+    contract += flag + rules.map(joinedRule).join('') + (ruleSet.enableAt ?? '');
   }
   return hashOf(content, contract);
 }

@@ -5,6 +5,10 @@ import type { WholeSchema } from '../../../../common/port/schema-checks.ts';
 /** A schema id, or a GUID as text. */
 export type SchemaHandle = number | string;
 
+export type SchemaLoadResult =
+  | { readonly kind: 'loaded' }
+  | { readonly kind: 'unavailable'; readonly message: string };
+
 /** All methods but `catchUp` answer from the committed state on this broker. A soft deletion does not change their answers. */
 export interface SchemaDirectory {
   /** Changes whenever an answer of the next two methods may have changed. */
@@ -13,6 +17,6 @@ export interface SchemaDirectory {
   schemaOf(context: string, handle: SchemaHandle): WholeSchema | undefined;
   /** `subject` begins with the prefix of its context. */
   belongsTo(subject: string, handle: SchemaHandle): boolean;
-  /** Waits until this broker has all schemas that were acknowledged before the call. Returns the reason if that fails. */
-  catchUp(): Promise<string | undefined>;
+  /** Waits until this broker has all schemas that were acknowledged before the call. */
+  catchUp(): Promise<SchemaLoadResult>;
 }

@@ -46,7 +46,7 @@ test('skipped ids stay unused after compaction, also in a context that is create
   registry.decide({ kind: 'skipIds', count: 100, mark: 'first' });
   registry.decide({ kind: 'skipIds', count: 1000, mark: 'second' });
   const loaded = new MemoryRegistry(compacted(registry.records));
-  assert.equal(loaded.state.skipMark, 'second');
+  assert.equal(loaded.state.jumpTotal, 'second');
   assert.equal(await loaded.register('t', avroRecord('T')), 1102);
   assert.equal(await loaded.register(':.eu:t', avroRecord('T')), 1102);
   assert.equal(await loaded.register(':.new:t', avroRecord('T')), 1101);

@@ -190,7 +190,7 @@ test('the compacted log gives the same state and the same next ids as the whole 
   await assertCompactionKeepsState(ownStep, (whole, loaded) => {
     for (const context of ['.', '.eu', '.new'])
       assert.equal(loaded.state.highestId(context), whole.state.highestId(context));
-    assert.equal(loaded.state.skipMark, whole.state.skipMark);
+    assert.equal(loaded.state.jumpTotal, whole.state.jumpTotal);
   });
 });
 

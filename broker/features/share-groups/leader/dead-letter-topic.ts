@@ -17,16 +17,26 @@ import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
 const timeoutMs = 10_000;
 
-/** Returns the topic, or the reason why it takes no dead letters. */
+export interface LetterFailure {
+  readonly kind: 'failed';
+  readonly reason: string;
+}
+
+type LetterTopicResult = { readonly kind: 'found'; readonly topic: HostedTopic } | LetterFailure;
+export type LetterAppendResult = { readonly kind: 'committed' } | LetterFailure;
+
+const failed = (reason: string): LetterFailure => ({ kind: 'failed', reason });
+
+/** Fails if the topic takes no dead letters. */
 export async function deadLetterTopic(
   { config, replicas, internalTopics }: ShareLeaderDependencies,
   name: string,
-): Promise<HostedTopic | string> {
+): Promise<LetterTopicResult> {
   const prefix = config().errorsDeadletterqueueTopicNamePrefix;
-  if (name.startsWith('__')) return 'the name of the topic begins with __';
-  if (!name.startsWith(prefix)) return `the name of the topic does not begin with ${prefix}`;
+  if (name.startsWith('__')) return failed('the name of the topic begins with __');
+  if (!name.startsWith(prefix)) return failed(`the name of the topic does not begin with ${prefix}`);
   const problem = topicNameProblem(name);
-  if (problem !== undefined) return problem;
+  if (problem !== undefined) return failed(problem);
   if (config().errorsDeadletterqueueAutoCreateTopicsEnable)
     await internalTopics.ensure({
       name,
@@ -38,10 +48,10 @@ export async function deadLetterTopic(
       }),
     });
   const topic = replicas.visibleTopicByName(name);
-  if (topic === undefined) return 'the topic does not exist';
+  if (topic === undefined) return failed('the topic does not exist');
   return topic.config.errorsDeadletterqueueGroupEnable
-    ? topic
-    : 'the topic does not have errors.deadletterqueue.group.enable=true';
+    ? { kind: 'found', topic }
+    : failed('the topic does not have errors.deadletterqueue.group.enable=true');
 }
 
 export const letterBatchBytesMax = ({ config }: HostedTopic): number =>
@@ -56,37 +66,36 @@ export interface LetterBatch {
   readonly hasAllKeys: boolean;
 }
 
-/** Resolves with undefined when the batch is committed, or else with the reason for the failure. */
 export async function appendLetters(
   dependencies: ShareLeaderDependencies,
   { topic, originalPartition, bytes, hasAllKeys }: LetterBatch,
-): Promise<string | undefined> {
+): Promise<LetterAppendResult> {
   const { replicas, peers } = dependencies;
-  if (bytes.length > letterBatchBytesMax(topic)) return errorName(errorCode.MESSAGE_TOO_LARGE);
+  if (bytes.length > letterBatchBytesMax(topic)) return failed(errorName(errorCode.MESSAGE_TOO_LARGE));
   // `writableCount` leaves out partitions that take no new records, because the partition count is being reduced.
   const index = originalPartition % writableCount(topic.image);
-  if (!isWritable(topic.image, index)) return 'only its mirror writes to the topic';
+  if (!isWritable(topic.image, index)) return failed('only its mirror writes to the topic');
   const leader = replicas.leaderOf(topic, index);
   if (!('errorCode' in leader)) {
     if (!hasAllKeys && isCompacted(leader.stored.log.config))
-      return 'the topic is compacted, and a record has no key';
-    return problemOf(await appendHere(dependencies, leader, bytes));
+      return failed('the topic is compacted, and a record has no key');
+    return resultOf(await appendHere(dependencies, leader, bytes));
   }
   const leaderId = topic.image.partitions[index]!.leader;
-  if (peers === undefined || leaderId < 0) return errorName(errorCode.LEADER_NOT_AVAILABLE);
+  if (peers === undefined || leaderId < 0) return failed(errorName(errorCode.LEADER_NOT_AVAILABLE));
   const topicData = [{ name: topic.name, topicId: topic.id, partitionData: [{ index, records: bytes }] }];
   const request = produceRequest({ acks: -1, timeoutMs, topicData });
   try {
     const { responses } = await peers.call(leaderId, produceApi, { request, timeoutMs: 2 * timeoutMs });
-    return problemOf(responses[0]?.partitionResponses[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR);
+    return resultOf(responses[0]?.partitionResponses[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR);
   } catch (error) {
     if (!isPeerFailure(error)) throw error;
-    return error.message;
+    return failed(error.message);
   }
 }
 
-const problemOf = (code: number): string | undefined =>
-  code === errorCode.NONE ? undefined : errorName(code);
+const resultOf = (code: number): LetterAppendResult =>
+  code === errorCode.NONE ? { kind: 'committed' } : failed(errorName(code));
 
 /** Appends to a partition that this broker leads, like a Produce request with acks=all. Returns the error code. */
 function appendHere(

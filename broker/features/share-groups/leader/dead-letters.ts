@@ -17,7 +17,13 @@ import type { ShareSettings } from '../rules/share-settings.ts';
 import { shareLimits } from '../../../limits.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import { mayGoTo, pathHeader, pathHeaderIn, pathOf, takesLetters } from './dead-letter-path.ts';
-import { appendLetters, deadLetterTopic, letterBatchBytesMax } from './dead-letter-topic.ts';
+import {
+  appendLetters,
+  deadLetterTopic,
+  type LetterAppendResult,
+  letterBatchBytesMax,
+  type LetterFailure,
+} from './dead-letter-topic.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import type { ShareLog } from './share-log.ts';
 
@@ -55,6 +61,9 @@ interface NextLetters {
   /** The offsets of the records that get no dead letter. */
   readonly withheld: number[];
 }
+
+/** `count` is the number of records whose dead letters are committed or withheld. */
+type LetterSendResult = { readonly kind: 'sent'; readonly count: number } | LetterFailure;
 
 type LetterPhase =
   | { readonly kind: 'idle' | 'writing' | 'closed' }
@@ -106,11 +115,11 @@ export class DeadLetters {
     this.#phase = { kind: 'writing' };
     const result = await this.#send(settings);
     if (this.#isClosed) return;
-    if (typeof result === 'number') {
+    if (result.kind === 'sent') {
       this.#phase = { kind: 'idle' };
       this.#failures = 0;
       this.problem = undefined;
-      tracker.archive(result);
+      tracker.archive(result.count);
       return onChange();
     }
     counts.failedDeadLetterWrites++;
@@ -120,11 +129,11 @@ export class DeadLetters {
       topic,
       partition: index,
       deadLetterTopic: settings.topicName,
-      reason: result,
+      reason: result.reason,
     };
-    if (result !== this.problem)
+    if (result.reason !== this.problem)
       dependencies.logger.warn('dead letters cannot be written: their records wait', fields);
-    this.problem = result;
+    this.problem = result.reason;
     const timer = dependencies.tasks.after(backoffMs(this.#failures++, retryMs.first, retryMs.max), () => {
       this.#phase = { kind: 'idle' };
       onChange();
@@ -132,21 +141,24 @@ export class DeadLetters {
     this.#phase = { kind: 'backing-off', timer };
   }
 
-  /** Returns the number of records whose dead letters are committed or withheld, or the reason why there are none. */
-  async #send(settings: DeadLetterSettings): Promise<number | string> {
+  async #send(settings: DeadLetterSettings): Promise<LetterSendResult> {
     const { dependencies, counts } = this.#options;
-    const topic = await deadLetterTopic(dependencies, settings.topicName);
-    if (typeof topic === 'string') return topic;
+    const lookup = await deadLetterTopic(dependencies, settings.topicName);
+    if (lookup.kind === 'failed') return lookup;
+    const { topic } = lookup;
     const { letters, withheld } = await this.#nextLetters(
       settings,
       letterBatchBytesMax(topic) - batchHeaderBytes,
     );
-    if (letters.length + withheld.length === 0 || this.#isClosed) return 'the record cannot be read';
-    const problem = letters.length === 0 ? undefined : await this.#append(topic, letters);
-    if (problem !== undefined) return problem;
+    if (letters.length + withheld.length === 0 || this.#isClosed)
+      return { kind: 'failed', reason: 'the record cannot be read' };
+    if (letters.length > 0) {
+      const appended = await this.#append(topic, letters);
+      if (appended.kind === 'failed') return appended;
+    }
     counts.deadLetters += letters.length;
     if (withheld.length > 0) this.#reportWithheld(withheld, topic.name);
-    return letters.length + withheld.length;
+    return { kind: 'sent', count: letters.length + withheld.length };
   }
 
   #reportWithheld(offsets: readonly number[], target: string): void {
@@ -166,7 +178,7 @@ export class DeadLetters {
     });
   }
 
-  #append(topic: HostedTopic, letters: readonly KafkaRecord[]): Promise<string | undefined> {
+  #append(topic: HostedTopic, letters: readonly KafkaRecord[]): Promise<LetterAppendResult> {
     const { dependencies, log } = this.#options;
     const bytes = encodeBatch(letters);
     setBatchCrc(bytes, 0, dependencies.crc32c(bytes, crcStart, bytes.length));

@@ -112,7 +112,7 @@ export class ShareCoordinator {
     const hasShrunk = changed
       .values()
       .some(({ before, after }) => after.partitions.length < (before?.partitions.length ?? 0));
-    // An *orphan* is the state of a partition that no longer exists.
+    // Removes the state of partitions that no longer exist.
     if (deleted.size > 0 || hasShrunk) for (const shard of this.shards()) shard.removeOrphans();
   }
 

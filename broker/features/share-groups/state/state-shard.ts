@@ -124,7 +124,7 @@ export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommand
     if (orphans.length > 0) void this.ask('rewrite', orphans);
   }
 
-  /** `CoordinatorShards` calls this periodically. An *orphan* is the state of a partition that no longer exists. */
+  /** `CoordinatorShards` calls this periodically. It removes the state of partitions that no longer exist. */
   sweep(): void {
     this.removeOrphans();
     this.pruneAbove(0);

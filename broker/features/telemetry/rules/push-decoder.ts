@@ -3,8 +3,8 @@
 // The decoder keeps gauges and sums, which is all that Java and librdkafka send. It drops other kinds of metrics, values that are not
 // finite, and points beyond the limits. It is a generator that pauses after a fixed amount of work, whatever the payload contains.
 //
-// The messages are nested: MetricsData > ResourceMetrics > ScopeMetrics > Metric > Gauge or Sum > point. A *point* is one value with its
-// labels.
+// The messages are nested: MetricsData > ResourceMetrics > ScopeMetrics > Metric > Gauge or Sum > NumberDataPoint. A data point is
+// one value with its labels.
 
 import type { PushedMetric, PushedPoint } from '../../../../common/port/client-metrics.ts';
 import { ProtoCursor, tagOf } from './proto-cursor.ts';

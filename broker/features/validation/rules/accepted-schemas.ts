@@ -9,7 +9,7 @@ import type { ValidationCause } from '../../../../common/admin-api/validation-re
 import type { RecordType, WholeSchema } from '../../../../common/port/schema-checks.ts';
 import type { FieldRules } from './field-rules.ts';
 import type { SchemaDirectory } from '../../registry/rules/schema-directory.ts';
-import type { SchemaMarkCursor } from './schema-mark.ts';
+import type { SchemaIdCursor } from './schema-id-cursor.ts';
 
 export interface AcceptedSchema {
   readonly kind: 'accepted';
@@ -61,42 +61,42 @@ export class AcceptedSchemas {
     this.#byGuid.clear();
   }
 
-  verdictOn(mark: SchemaMarkCursor): SchemaVerdict {
-    const cache = mark.guidAt < 0 ? this.#byId : this.#byGuid;
-    let accepted = cache.get(mark.number);
-    if (accepted === undefined || (accepted.guid !== undefined && !mark.hasGuid(accepted.guid))) {
-      const verdict = this.#lookUp(mark);
+  verdictOn(id: SchemaIdCursor): SchemaVerdict {
+    const cache = id.guidAt < 0 ? this.#byId : this.#byGuid;
+    let accepted = cache.get(id.number);
+    if (accepted === undefined || (accepted.guid !== undefined && !id.hasGuid(accepted.guid))) {
+      const verdict = this.#lookUp(id);
       if (verdict.kind !== 'accepted') return verdict;
       assert(this.#revision === this.#directory.revision(), 'each change of the registry empties the cache');
       if (cache.size >= cachedMax) cache.clear();
-      cache.set(mark.number, verdict);
+      cache.set(id.number, verdict);
       accepted = verdict;
     }
     const { messages } = accepted;
     if (messages === undefined) return accepted;
-    for (const { indexes } of messages.accepted) if (mark.hasIndexes(indexes)) return accepted;
-    const type = this.#registeredType(mark, messages.all.get(mark.indexes()?.join() ?? ''));
-    if (type === undefined) return this.#wrongSubject(mark);
+    for (const { indexes } of messages.accepted) if (id.hasIndexes(indexes)) return accepted;
+    const type = this.#registeredType(id, messages.all.get(id.indexes()?.join() ?? ''));
+    if (type === undefined) return this.#wrongSubject(id);
     messages.accepted.push(type);
     return accepted;
   }
 
-  #registeredType(mark: SchemaMarkCursor, types: readonly RecordType[] = []): RecordType | undefined {
-    return types.find(({ name }) => this.#directory.belongsTo(this.rules.subject + name, mark.handle()));
+  #registeredType(id: SchemaIdCursor, types: readonly RecordType[] = []): RecordType | undefined {
+    return types.find(({ name }) => this.#directory.belongsTo(this.rules.subject + name, id.handle()));
   }
 
   /** The message does not have the name of the type, because the producer may lack the right to read the schema. */
-  #wrongSubject(mark: SchemaMarkCursor): SchemaVerdict {
+  #wrongSubject(id: SchemaIdCursor): SchemaVerdict {
     const { subject, appendsRecordName } = this.rules;
     const wanted = appendsRecordName ? `${subject}NAME, where NAME is its record type` : subject;
-    const problem = `has the schema id ${mark.handle()}, which is not registered under the subject ${wanted}`;
+    const problem = `has the schema id ${id.handle()}, which is not registered under the subject ${wanted}`;
     return { kind: 'wrong', cause: 'wrong-subject', problem };
   }
 
-  #lookUp(mark: SchemaMarkCursor): SchemaVerdict {
+  #lookUp(id: SchemaIdCursor): SchemaVerdict {
     const { context, subject, appendsRecordName } = this.rules;
-    const handle = mark.handle();
-    const guid = mark.guidAt < 0 ? undefined : mark.guid();
+    const handle = id.handle();
+    const guid = id.guidAt < 0 ? undefined : id.guid();
     const schema = this.#directory.schemaOf(context, handle);
     if (schema === undefined) {
       const place = context === '' ? 'the registry' : `the context ${context.slice(1, -1)}`;
@@ -108,10 +108,10 @@ export class AcceptedSchemas {
     }
     const accepted = { kind: 'accepted', schema, guid, messages: undefined } as const;
     if (!appendsRecordName)
-      return this.#directory.belongsTo(subject, handle) ? accepted : this.#wrongSubject(mark);
+      return this.#directory.belongsTo(subject, handle) ? accepted : this.#wrongSubject(id);
     const all = this.#recordTypes.get(schema);
     if (all === undefined) return { kind: 'needs-types', schema };
     if (schema.type === 'PROTOBUF') return { ...accepted, messages: { all, accepted: [] } };
-    return this.#registeredType(mark, all.get('')) === undefined ? this.#wrongSubject(mark) : accepted;
+    return this.#registeredType(id, all.get('')) === undefined ? this.#wrongSubject(id) : accepted;
   }
 }

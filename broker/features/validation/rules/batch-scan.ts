@@ -10,7 +10,7 @@ import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import { RecordCursor } from '../../../../common/protocol/record-cursor.ts';
 import type { AcceptedSchemas } from './accepted-schemas.ts';
 import type { FieldRules } from './field-rules.ts';
-import { headerNameOf, SchemaMarkCursor } from './schema-mark.ts';
+import { headerNameOf, SchemaIdCursor } from './schema-id-cursor.ts';
 import { afterUsualRecord, anyId, noId, type UsualIds } from './usual-records.ts';
 
 export interface SchemaFault {
@@ -47,7 +47,7 @@ type ScanPass = 'ids' | 'contents';
 
 interface ScannedField {
   readonly accepted: AcceptedSchemas;
-  readonly mark: SchemaMarkCursor;
+  readonly id: SchemaIdCursor;
   groups: Map<WholeSchema, ContentGroup> | undefined;
   faultCount: number;
 }
@@ -77,7 +77,7 @@ export class BatchScan {
     this.#record.open(batch, 0, payload);
     this.#fields = fields.map((accepted) => ({
       accepted,
-      mark: new SchemaMarkCursor(accepted.rules.field),
+      id: new SchemaIdCursor(accepted.rules.field),
       groups: undefined,
       faultCount: 0,
     }));
@@ -156,27 +156,27 @@ export class BatchScan {
 
   #scanField(field: ScannedField): ScanState | undefined {
     const record = this.#record;
-    const { accepted, mark } = field;
+    const { accepted, id } = field;
     const { rules } = accepted;
     const start = rules.field === 'key' ? record.keyStart : record.valueStart;
     const end = rules.field === 'key' ? record.keyEnd : record.valueEnd;
     // A null key or value needs no schema.
     if (start < 0 || field.faultCount >= faultsMax) return undefined;
-    if (!mark.read(record, start, end)) {
+    if (!id.read(record, start, end)) {
       const header = headerNameOf(rules.field);
-      const problem = mark.isInHeader
+      const problem = id.isInHeader
         ? `has a header ${header} that is neither a schema id nor a GUID`
         : `has no schema id, neither in its first five bytes nor in the header ${header}`;
       return this.#addFault(field, 'no-id', problem);
     }
-    const verdict = accepted.verdictOn(mark);
+    const verdict = accepted.verdictOn(id);
     if (verdict.kind === 'needs-types') return { kind: 'needs-types', rules, schema: verdict.schema };
     if (verdict.kind === 'wrong')
       return this.#hasCaughtUp
         ? this.#addFault(field, verdict.cause, verdict.problem)
         : { kind: 'needs-catch-up', rules };
     if (this.#pass === 'contents') this.#addContent(field, verdict.schema, start, end);
-    else if (mark.guidAt < 0 && verdict.messages === undefined) this.#usualIds[rules.field] = mark.number;
+    else if (id.guidAt < 0 && verdict.messages === undefined) this.#usualIds[rules.field] = id.number;
     return undefined;
   }
 
@@ -189,7 +189,7 @@ export class BatchScan {
   }
 
   #addContent(field: ScannedField, schema: WholeSchema, start: number, end: number): void {
-    const { bytes, restStart, restEnd, isInHeader } = field.mark;
+    const { bytes, restStart, restEnd, isInHeader } = field.id;
     field.groups ??= new Map();
     let group = field.groups.get(schema);
     if (group === undefined) {

@@ -53,7 +53,7 @@ mirrorStory(
     const addPartition = async (): Promise<string | undefined> =>
       (await new RawProducer(target.raw.at(1), 'local').add(identity, { [orders]: [0] }))[0];
     const { replicas } = target.broker(1);
-    const appendLetter = (): Promise<string | undefined> =>
+    const appendLetter = (): ReturnType<typeof appendLetters> =>
       appendLetters({ replicas } as ShareLeaderDependencies, {
         topic: replicas.visibleTopicByName(orders)!,
         originalPartition: 0,
@@ -61,11 +61,11 @@ mirrorStory(
         hasAllKeys: true,
       });
     assert.equal(await addPartition(), 'POLICY_VIOLATION');
-    assert.equal(await appendLetter(), 'only its mirror writes to the topic');
+    assert.deepEqual(await appendLetter(), { kind: 'failed', reason: 'only its mirror writes to the topic' });
     assert.equal(await deleteRecords(target), 'POLICY_VIOLATION');
     await failOver(clusters);
     assert.equal(await addPartition(), 'NONE');
-    assert.equal(await appendLetter(), undefined);
+    assert.deepEqual(await appendLetter(), { kind: 'committed' });
     assert.equal(await deleteRecords(target), 'NONE');
   },
 );

@@ -26,25 +26,25 @@ export function checkNoTagChanges(body: unknown): void {
 export const propagatesTags = (body: unknown): boolean =>
   isJsonFields(body) && [true, 'true'].some((yes) => yes === body['propagateSchemaTags']);
 
-/** Yields `PLACE TAG` for each tag. It yields empty strings in between, so that the caller can pause in a large schema. */
+/** Yields `PATH_ID TAG` for each tag. It yields empty strings in between, so that the caller can pause in a large schema. */
 type TagSteps = Iterable<string>;
 
-/** Numbers a *place*: a path in a schema, such as that of a field. Paths as strings could need memory quadratic in the size of the text. */
-type PlaceOf = (parent: number, name: string) => number;
+/** Numbers a path in a schema, such as that of a field. Paths as strings could need memory quadratic in the size of the text. */
+type PathIdOf = (parent: number, name: string) => number;
 
 /** An item of an array is known by its name if it has one, so the fields of Avro may change their order. */
-function* tagsOfJson(root: unknown, placeOf: PlaceOf): TagSteps {
-  const open: (readonly [value: unknown, place: number])[] = [[root, 0]];
-  for (const [value, place] of open) {
+function* tagsOfJson(root: unknown, pathIdOf: PathIdOf): TagSteps {
+  const open: (readonly [value: unknown, pathId: number])[] = [[root, 0]];
+  for (const [value, pathId] of open) {
     for (const [key, inner] of Object.entries(value ?? {}) as [string, unknown][]) {
       yield '';
       if (typeof inner !== 'object') continue;
       if (key === 'confluent:tags' && Array.isArray(inner)) {
-        for (const tag of inner) if (typeof tag === 'string') yield `${place} ${tag}`;
+        for (const tag of inner) if (typeof tag === 'string') yield `${pathId} ${tag}`;
         continue;
       }
       const name = Array.isArray(value) && isJsonFields(inner) ? inner['name'] : undefined;
-      open.push([inner, placeOf(place, typeof name === 'string' ? name : key)]);
+      open.push([inner, pathIdOf(pathId, typeof name === 'string' ? name : key)]);
     }
   }
 }
@@ -52,24 +52,24 @@ function* tagsOfJson(root: unknown, placeOf: PlaceOf): TagSteps {
 /** Comments, strings, words, and the signs that structure a file. No pattern can fail after a long match. */
 const protobufToken = /\/\/.*|\/\*[^]*?(?:\*\/|$)|(["'])(?:(?!\1)[^\\]|\\[^])*\1?|\w+|[{}=;]/g;
 
-function* tagsOfProtobuf(text: string, placeOf: PlaceOf): TagSteps {
+function* tagsOfProtobuf(text: string, pathIdOf: PathIdOf): TagSteps {
   const blocks = [0];
   let word = '';
   // A statement with a value is known by the word before its first equals sign.
-  let statement: { readonly place: number; depth: number; hasMeta: boolean } | undefined;
+  let statement: { readonly pathId: number; depth: number; hasMeta: boolean } | undefined;
   for (const [token, quote] of text.matchAll(protobufToken)) {
     yield '';
     if (quote !== undefined) {
-      if (statement?.hasMeta === true && word === 'tags') yield `${statement.place} ${token.slice(1, -1)}`;
+      if (statement?.hasMeta === true && word === 'tags') yield `${statement.pathId} ${token.slice(1, -1)}`;
     } else if (/^\w/.test(token)) {
       if (statement !== undefined && token.endsWith('_meta')) statement.hasMeta = true;
       // The name of an option such as (confluent.message_meta).tags comes before the equals sign.
       if (statement === undefined && token.endsWith('_meta') && word === 'confluent')
-        statement = { place: placeOf(blocks.at(-1) ?? 0, token), depth: 0, hasMeta: true };
+        statement = { pathId: pathIdOf(blocks.at(-1) ?? 0, token), depth: 0, hasMeta: true };
       word = token;
     } else if (statement === undefined) {
-      if (token === '=') statement = { place: placeOf(blocks.at(-1) ?? 0, word), depth: 0, hasMeta: false };
-      else if (token === '{') blocks.push(placeOf(blocks.at(-1) ?? 0, word));
+      if (token === '=') statement = { pathId: pathIdOf(blocks.at(-1) ?? 0, word), depth: 0, hasMeta: false };
+      else if (token === '{') blocks.push(pathIdOf(blocks.at(-1) ?? 0, word));
       else if (token === '}') blocks.pop();
     } else if (token === '{') statement.depth++;
     else if (token === '}') statement.depth--;
@@ -77,16 +77,16 @@ function* tagsOfProtobuf(text: string, placeOf: PlaceOf): TagSteps {
   }
 }
 
-/** Two results can be compared if they share `places`. */
-export function tagsOf({ type, text }: SchemaContent, places: Map<string, number>): TagSteps {
-  const placeOf: PlaceOf = (parent, name) => {
+/** Two results can be compared if they share `pathIds`. */
+export function tagsOf({ type, text }: SchemaContent, pathIds: Map<string, number>): TagSteps {
+  const pathIdOf: PathIdOf = (parent, name) => {
     const key = `${parent} ${name}`;
-    if (!places.has(key)) places.set(key, places.size + 1);
-    return places.get(key)!;
+    if (!pathIds.has(key)) pathIds.set(key, pathIds.size + 1);
+    return pathIds.get(key)!;
   };
-  if (type === 'PROTOBUF') return tagsOfProtobuf(text, placeOf);
+  if (type === 'PROTOBUF') return tagsOfProtobuf(text, pathIdOf);
   try {
-    return tagsOfJson(JSON.parse(text), placeOf);
+    return tagsOfJson(JSON.parse(text), pathIdOf);
   } catch (error) {
     // Only the same text surely has the same tags.
     if (error instanceof SyntaxError) return [text];

@@ -1,7 +1,7 @@
 // ShareGroupHeartbeat (key 76, KIP-932). With this single request, a member joins, extends its session, gets its assignment, and leaves.
 //
-// The member epoch of a request is `joinEpoch` (0) for a join, and `leaveEpoch` (-1) for a leave. The *target* of a member is
-// the assignment that the coordinator has computed for it. A `ShareDraft` collects the records of one decision.
+// The member epoch of a request is `joinEpoch` (0) for a join, and `leaveEpoch` (-1) for a leave. The coordinator computes
+// the target assignment of each member. A `ShareDraft` collects the records of one decision.
 
 import type { WallMs } from '../../../../../common/base/brand.ts';
 import {

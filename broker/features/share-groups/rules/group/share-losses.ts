@@ -29,8 +29,8 @@ export function decideShareLosses(
   for (const expiry of expiries) {
     const { topicId, partition } = expiry;
     const startOffset = startOffsets.get(topicId)?.get(partition) ?? -1;
-    // The *mark* of a partition has its total of lost records, and a list of the latest losses. `afterExpiry` adds the expired
-    // offsets from the group's start offset on. It returns the same mark if there are none that it has not counted.
+    // Each partition has its total of lost records, and a list of the latest losses. `afterExpiry` adds the expired
+    // offsets from the group's start offset on. It returns the same object if there are none that it has not counted.
     const before = losses.get(topicId)?.get(partition) ?? { topicId, records: 0, losses: [] };
     const after = startOffset < 0 ? before : afterExpiry(before, startOffset, expiry, now);
     if (after === before) continue;

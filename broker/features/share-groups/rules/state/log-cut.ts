@@ -1,4 +1,4 @@
-// Adapts the state of a share partition to a log that was *cut*: it has lost its end by an unclean election, a restore or a power
+// Adapts the state of a share partition to a log that was truncated: it has lost its end by an unclean election, a restore or a power
 // failure. New records get the lost offsets, so the group must not count these offsets as finished.
 //
 // The state refers to the log of the last leader that has read it. The log of a new leader agrees with that log up to the offset

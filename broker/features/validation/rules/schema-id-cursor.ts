@@ -1,7 +1,7 @@
 // Finds the schema id of a key or a value in Confluent's wire format, which `common/schemas/wire-format.ts` describes. It follows the same
 // rules as the reader there, but works in place: it allocates nothing for a record.
 //
-// The *mark* is the byte 0 and an id of four bytes, at the start of the field or in a header. A header may instead have the byte 1 and a
+// The magic byte 0 and an id of four bytes are at the start of the field or in a header. A header may instead have the magic byte 1 and a
 // GUID.
 
 import { int32At } from '../../../../common/base/big-endian.ts';
@@ -14,12 +14,12 @@ import type { SchemaHandle } from '../../registry/rules/schema-directory.ts';
 /** No schema has messages that are nested so deeply. */
 const indexesMax = 100;
 const noBytes = new Uint8Array(0);
-const idMarkBytes = 5;
+const magicAndIdBytes = 5;
 const guidBytes = 16;
 
 export const headerNameOf = (field: FieldRules['field']): string => `__${field}_schema_id`;
 
-export class SchemaMarkCursor {
+export class SchemaIdCursor {
   readonly #reader = new Reader(noBytes);
   readonly #headerName: string;
   bytes: Uint8Array = noBytes;
@@ -47,7 +47,7 @@ export class SchemaMarkCursor {
     const at = this.restStart;
     const hasGuid = this.isInHeader && bytes[at] === 1;
     this.guidAt = hasGuid ? at + 1 : -1;
-    this.restStart += hasGuid ? 1 + guidBytes : idMarkBytes;
+    this.restStart += hasGuid ? 1 + guidBytes : magicAndIdBytes;
     if (this.restStart > this.restEnd) return false;
     this.number = int32At(bytes, at + 1);
     return hasGuid || (bytes[at] === 0 && this.number > 0);
