@@ -2,7 +2,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../client/cluster.ts';
 import { KafkaClientError } from '../client/errors.ts';
-import { createTopics } from '../client/admin/admin.ts';
 import { describeQuorum } from '../client/admin/quorum-description.ts';
 import { describeTopics } from '../client/admin/topics.ts';
 import { ownClient } from '../test/support/own-client.ts';
@@ -52,22 +51,6 @@ export class BrokerCluster {
     const quorum = await this.#client.retry(() => describeQuorum(this.#client));
     if (quorum === undefined) throw new Error('the metadata quorum has no leader');
     return quorum.leaderId;
-  }
-
-  /** Creates a topic without settings, with a replica on each broker. The cluster chooses the leaders. */
-  async createSpreadTopic(name: string, partitions: number): Promise<void> {
-    const topic = { name, partitions, replicationFactor: this.ids.length, configs: new Map() };
-    const [created] = await createTopics(this.#client, [topic]);
-    if (created?.error !== undefined) throw created.error;
-    await this.untilInSync([name], this.ids);
-  }
-
-  /** Starts a broker. Returns the milliseconds until it is in the ISR of all partitions. */
-  async startUntilInSync(id: number, topics: readonly string[]): Promise<number> {
-    const started = performance.now();
-    await this.broker(id).peer.start();
-    await this.untilInSync(topics, this.ids);
-    return performance.now() - started;
   }
 
   /** Waits until exactly these brokers are in the ISR of every partition. `pause` runs before each look. */

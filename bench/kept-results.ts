@@ -36,6 +36,12 @@ export const readKept = async (): Promise<StoredResults> =>
 export const keep = (kept: StoredResults): Promise<void> =>
   writeFile(resultsFile, `${JSON.stringify(kept, undefined, 2)}\n`);
 
+/** These rows get their warm JVMs from an earlier row. */
+const warmedBy = [
+  { row: 2, earlier: 1 },
+  { row: 17, earlier: 8 },
+];
+
 /** A full run replaces the stored results. Single rows join them only on the same machine and commit. */
 export function storageOf(
   { sides, share, rows, only }: Options,
@@ -45,6 +51,7 @@ export function storageOf(
   if (sides.theirs !== committedSides.theirs || sides.ours !== committedSides.ours || share < 1)
     return 'scratch';
   if (rows === undefined && only === undefined) return 'replace';
+  if (warmedBy.some(({ row, earlier }) => rows?.has(row) === true && !rows.has(earlier))) return 'scratch';
   const isSameMachine = stored.machine.join() === machine.join();
   return isSameMachine && stored.results.every((result) => result.commit === commit) ? 'join' : 'scratch';
 }

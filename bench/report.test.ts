@@ -55,6 +55,8 @@ test('single rows join the stored results only on the same machine and commit', 
   const storage = (machine: string, commit: string, ...args: string[]): string =>
     storageOf(parseOptions(args, {}), stored, { machine: [machine], commit });
   assert.equal(storage('here', 'old', 'ROWS=5'), 'join');
+  assert.equal(storage('here', 'old', 'ROWS=1,2'), 'join');
+  assert.equal(storage('here', 'old', 'ROWS=2'), 'scratch');
   assert.equal(storage('here', 'new', 'ROWS=5'), 'scratch');
   assert.equal(storage('there', 'old', 'ONLY=ten'), 'scratch');
   assert.equal(storage('there', 'new'), 'replace');

@@ -29,6 +29,10 @@ const warmUpParts = 6;
 /** This many windows of Caudal at one rate contain a checkpoint of each broker. If necessary, the last of them lasts longer. */
 const windowsForCheckpoint = 3;
 const regime = 'page cache (Kafka), durable (Caudal)';
+const cpuLimit =
+  'Each record takes its own requests from the producer, two followers and a consumer. Three quarters of the time go to JavaScript and Node, without a hot spot.';
+const tailLimit =
+  'Three brokers and 120 clients share two cores. Most of the slowest writes at 1,000 records/s wait for a core, often while V8 compiles or collects in the background.';
 
 /** The windows of one side at one rate. */
 class WindowSeries {
@@ -81,7 +85,7 @@ function seriesMeasures(key: string, rate: number): FleetMeasure[] {
       key: `${key}Cores`,
       unit: 'cores',
       metric: `CPU ${at}`,
-      ...(rate === 300 && { target: { ratio: 'at most', value: 0.3 } }),
+      ...(rate === 300 && { target: { ratio: 'at most', value: 0.3 }, limit: cpuLimit }),
     },
     { key: `${key}P50`, unit: 'ms', metric: `p50 ${at}` },
     {
@@ -90,6 +94,7 @@ function seriesMeasures(key: string, rate: number): FleetMeasure[] {
       unit: 'ms',
       metric: `p99 ${at}`,
       target: { ratio: 'at most', value: 0.5 },
+      limit: tailLimit,
     },
     { key: `${key}CheckpointTime`, unit: '%', metric: `time in checkpoints ${at}`, oursOnly: true },
   ];
@@ -140,7 +145,7 @@ export const plainFleet: Experiment = fleetExperiment({
   usesSharedClusters: true,
   measures: inRow(1, [
     ...rates.flatMap((rate) => seriesMeasures(`fleet${rate}`, rate)),
-    { key: 'fleetDiskBytes', unit: 'KB', metric: 'direct writes and dirtied pages for a record at 300 records/s' },
+    { key: 'fleetDiskBytes', unit: 'KB', metric: 'direct writes and dirtied pages for a record at 300 records/s', limit: 'Each sync of the write-ahead log writes at least 4 KiB on each broker, and few records share one.' },
     { key: 'fleetMemory', unit: 'MB', metric: 'memory of the three brokers' },
     {
       key: 'fleetLastMinute',

@@ -19,7 +19,7 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'fleet3000P99', text: 'p99' },
     { key: 'fleetTlsP99', text: '1,000 records a second: p99 with TLS and SCRAM' },
     { key: 'fleetMemory', text: 'Memory of all brokers' },
-    { key: 'fleetVolume500P99', text: 'p99 on volumes with 500 operations a second' },
+    { key: 'fleetVolume500P99', text: 'p99 on volumes with 500 operations a second, checkpoints every 10 s' },
     { key: 'fleetWideDuringP99', text: '300 records a second, 2,400 partitions: p99 in checkpoints' },
   ],
   writes: [
@@ -52,7 +52,7 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'start', text: 'Start of an empty broker' },
     { key: 'startRss', text: 'Its memory' },
     { key: 'agedCleanStart', text: 'Start with 8 TB' },
-    { key: 'agedCutStart', text: 'The same after a power cut' },
+    { key: 'agedCutStart', text: 'Start with 8 TB after a power cut, on a loop device' },
     { key: 'agedWritePeak', text: 'Peak memory with 8 TB' },
   ],
 };

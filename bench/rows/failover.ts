@@ -29,7 +29,8 @@ export const failover: Experiment = {
       await cluster.broker(leader).peer.kill();
       await cluster.untilInSync([topic], cluster.others(leader));
     });
-    await cluster.startUntilInSync(leader, [topic]);
+    await cluster.broker(leader).peer.start();
+    await cluster.untilInSync([topic], cluster.ids);
     return { figures: { leaderKilled: gap }, cleanUp: () => cluster.first.deleteTopic(topic) };
   },
 };
