@@ -1,4 +1,6 @@
 /** The faults of the feature `sickness`. They last long enough for a demotion, and meet all other faults and actions. */
+import { hasDemotionMark } from '../../../broker/core/config/broker-marks.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import type { Fault } from '../cluster/faults.ts';
 import { setDemoted } from '../sickness/second-events.ts';
 import { sicknesses } from '../sickness/sicknesses.ts';
@@ -47,6 +49,9 @@ const sickBroker: Fault<Fixture> = async (fixture) => {
   return true;
 };
 
+const isMarked = ({ brokers }: Fixture, id: number): boolean =>
+  brokers.length > 0 && brokers.every(({ metadata }) => hasDemotionMark(metadata.image(), id as BrokerId));
+
 const demotedBroker: Fault<Fixture> = async (fixture) => {
   const { world, prng, servers, admin } = fixture;
   const id = prng.between(1, servers.length);
@@ -55,8 +60,18 @@ const demotedBroker: Fault<Fixture> = async (fixture) => {
   const lateMs = world.timers.nowMs + requestLifeMs(fixture);
   await endure(fixture, id);
   await attempted(reverse());
-  // A late request or a restore can bring the mark back.
-  while (world.timers.nowMs < lateMs || !fixture.isSettling) await world.sleep(1_000);
+  // That can fail, and a late request or a restore can bring the mark back. An action may wait for all copies,
+  // so the person removes a mark that has stayed for longer than any demotion lasts.
+  let markedSinceMs = world.timers.nowMs;
+  while (world.timers.nowMs < lateMs || !fixture.isSettling) {
+    await world.sleep(1_000);
+    if (!isMarked(fixture, id)) markedSinceMs = world.timers.nowMs;
+    if (world.timers.nowMs - markedSinceMs <= requestLifeMs(fixture)) continue;
+    fixture.note(`broker ${id} still has the mark of its demotion`);
+    fixture.count('leftover demotion');
+    await attempted(reverse());
+    markedSinceMs = world.timers.nowMs;
+  }
   await insist(fixture, `end the demotion of broker ${id}`, reverse);
 };
 
