@@ -25,6 +25,11 @@ test('Caudal leads only if it won every pair, and Kafka if its median is better'
   assert.equal(leadOf(result('ms', 10, 20, [0.9, 3])), 'Kafka, by a factor of 2');
 });
 
+test('a small gain in a single pair is no lead', () => {
+  assert.equal(leadOf(result('ms', 12, 10)), 'Unclear: only one run');
+  assert.equal(leadOf(result('ms', 12, 10, [0.8, 0.9])), 'Caudal, by a factor of 1.2');
+});
+
 test('the factor is the quotient of the figures as they are shown', () => {
   // The exact quotient is 1.2455, and the median of the pairs is 1.1.
   const rounded = result('MB/s', 100.49, 125.16, [1.1, 1.4]);

@@ -33,12 +33,21 @@ export function quotientOf({ theirs, ours }: MeasureResult): number | undefined 
 export const hasLead = ({ measure, ratio }: MeasureResult): boolean =>
   ratio !== undefined && measure.isContext !== true;
 
+/** A single pair has no spread, so it needs this factor. */
+const singlePairFactorMin = 1.5;
+
+function isWithinNoise({ ratio }: MeasureResult): boolean {
+  const { min, max } = ratio!;
+  return min === max && Math.max(min, 1 / min) < singlePairFactorMin;
+}
+
 /** Doubt counts against Caudal: the other side leads if its median is better, and Caudal only if it won every pair of runs. */
 export function leaderOf(result: MeasureResult): Leader {
   const quotient = quotientOf(result);
   if (quotient === undefined || !hasLead(result)) return 'neither';
   const isHigherBetter = isRate(result.measure.unit);
   if (isHigherBetter ? quotient < 1 : quotient > 1) return 'theirs';
+  if (isWithinNoise(result)) return 'neither';
   return (isHigherBetter ? result.ratio!.min > 1 : result.ratio!.max < 1) ? 'ours' : 'neither';
 }
 
@@ -61,7 +70,8 @@ export function leadOf(result: MeasureResult): string {
   const leader = leaderOf(result);
   const factor = factorOf(result);
   if (factor === '1') return 'About level';
-  if (leader === 'neither') return 'Unclear: Caudal did not win every run';
+  if (leader === 'neither')
+    return `Unclear: ${isWithinNoise(result) ? 'only one run' : 'Caudal did not win every run'}`;
   const name = leader === 'ours' ? 'Caudal' : 'Kafka';
   return quotientOf(result) === 0 ? `${name}` : `${name}, by a factor of ${factor}`;
 }

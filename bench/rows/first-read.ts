@@ -37,6 +37,7 @@ export const firstRead: Experiment = {
     {
       ...cpu('firstReadLoop', 'first read: CPU of the event loop'),
       target: { ratio: 'at most', value: Infinity, absoluteAtMost: 0.3 },
+      limit: 'The later reads show the cost of the responses alone. The rest is not profiled.',
     },
     cpu('firstReadCpu', 'first read: CPU of all threads'),
     { ...cpu('firstReadRate', 'first read: rate'), unit: 'MB/s' },
