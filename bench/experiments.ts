@@ -44,7 +44,8 @@ export function selected(offered: readonly Experiment[], { rows, only }: Options
   const known = new Set(offered.flatMap(({ measures }) => measures.map(({ row }) => row)));
   const unknown = [...(rows ?? [])].filter((row) => !known.has(row));
   if (unknown.length > 0) {
-    throw new Error(`this comparison has no row ${unknown.join(', ')}; see docs/internals/benchmarks.md`);
+    const offers = [...known].toSorted((a, b) => a - b).join(', ');
+    throw new Error(`this run has no row ${unknown.join(', ')}; its rows are ${offers}`);
   }
   const ofRows = offered.filter((experiment) =>
     experiment.measures.some((measure) => rows === undefined || rows.has(measure.row)),

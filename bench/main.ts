@@ -128,8 +128,20 @@ async function measureAndStore(options: Options): Promise<void> {
   }
 }
 
+/** Ends the process if an option is wrong. */
+function checkedOptions(): Options {
+  try {
+    const options = parseOptions(process.argv.slice(2), process.env);
+    selected(experiments, options);
+    return options;
+  } catch (error) {
+    console.error(error instanceof Error ? error.message : error);
+    return process.exit(2);
+  }
+}
+
 if (import.meta.main) {
-  const options = parseOptions(process.argv.slice(2), process.env);
+  const options = checkedOptions();
   workOnOwnDisk();
   const { load } = await machineCounters();
   if (load > busyLoad) {

@@ -32,7 +32,7 @@ const regime = 'page cache (Kafka), durable (Caudal)';
 const cpuLimit =
   'Each record takes its own requests from the producer, two followers and a consumer. Three quarters of the time go to JavaScript and Node, without a hot spot.';
 const tailLimit =
-  'Three brokers and 120 clients share two cores. Most of the slowest writes at 1,000 records/s wait for a core, often while V8 compiles or collects in the background.';
+  'Three brokers and 120 clients share two cores. Most of the slowest writes at 1,000 records/s wait for a core, often while V8 compiles or collects in the background. At 300 records/s, only row 4 has causes.';
 
 /** The windows of one side at one rate. */
 class WindowSeries {
@@ -145,7 +145,13 @@ export const plainFleet: Experiment = fleetExperiment({
   usesSharedClusters: true,
   measures: inRow(1, [
     ...rates.flatMap((rate) => seriesMeasures(`fleet${rate}`, rate)),
-    { key: 'fleetDiskBytes', unit: 'KB', metric: 'direct writes and dirtied pages for a record at 300 records/s', limit: 'Each sync of the write-ahead log writes at least 4 KiB on each broker, and few records share one.' },
+    {
+      key: 'fleetDiskBytes',
+      unit: 'KB',
+      metric: 'direct writes and dirtied pages for a record at 300 records/s',
+      limit:
+        'Each sync of the write-ahead log writes at least 4 KiB on each broker, and few records share one.',
+    },
     { key: 'fleetMemory', unit: 'MB', metric: 'memory of the three brokers' },
     {
       key: 'fleetLastMinute',

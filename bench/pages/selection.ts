@@ -19,7 +19,9 @@ export const tables: Readonly<Record<string, readonly Line[]>> = {
     { key: 'fleet3000P99', text: 'p99' },
     { key: 'fleetTlsP99', text: '1,000 records a second: p99 with TLS and SCRAM' },
     { key: 'fleetMemory', text: 'Memory of all brokers' },
-    { key: 'fleetVolume500P99', text: 'p99 on volumes with 500 operations a second, checkpoints every 10 s' },
+    { key: 'fleetVolumeUnlimitedP99', text: '1,000 records a second, a checkpoint every 10 s: p99' },
+    { key: 'fleetVolume3000P99', text: 'The same with 3,000 IOPS' },
+    { key: 'fleetVolume500P99', text: 'The same with 500 IOPS' },
     { key: 'fleetWideDuringP99', text: '300 records a second, 2,400 partitions: p99 in checkpoints' },
   ],
   writes: [

@@ -45,12 +45,17 @@ export function figureTable(figures: Figures, lines: readonly Line[]): string {
   return markdownTable(['Test', 'Kafka', 'Caudal'], rows);
 }
 
-/** Lists each experiment that has a figure in which Kafka leads. */
+const kafkaLeadsOf = ({ results }: ExperimentResult): string[] =>
+  results.filter((result) => leaderOf(result) === 'theirs').map(({ measure }) => measure.metric);
+
+/** Lists the figures in which Kafka leads, by experiment. */
 export const kafkaLeadList = (experiments: readonly ExperimentResult[]): string =>
   experiments
-    .filter(({ results }) => results.some((result) => leaderOf(result) === 'theirs'))
+    .filter((experiment) => kafkaLeadsOf(experiment).length > 0)
     .toSorted((a, b) => rowsOf(a)[0]! - rowsOf(b)[0]!)
-    .map((experiment) => `- ${linkTo(experiment, titleOf(experiment))}`)
+    .map(
+      (experiment) => `- ${linkTo(experiment, titleOf(experiment))}: ${kafkaLeadsOf(experiment).join('; ')}`,
+    )
     .join('\n');
 
 export function headlineTable(figures: Figures, lines: readonly Line[]): string {

@@ -84,7 +84,7 @@ async function figuresOf(
 
 const firstRow = 22;
 const method =
-  'Three brokers, each in a cgroup of 512 MiB and with 4,096 descriptors. Beside the accident, librdkafka writes 50 records a second, and a group reads them. The run fails if a broker dies or a record is lost';
+  'Three brokers, each in a cgroup of 512 MiB and with 4,096 descriptors. Beside the accident, librdkafka writes 50 records a second, and a group reads them. The run fails if a broker dies or a record is lost. An attempt that is refused or times out does not count as served';
 
 export const accidents: readonly Experiment[] = cases.map((one, index) => ({
   name: one.name,

@@ -11,7 +11,13 @@ const writes = produceExperiment({
   regime: { theirs: 'page cache', ours: 'durable' },
   load: { ...batchOf16Kilobytes, depth: 8, connections: 4, partitions: 16, acks: -1 },
   measures: [
-    { key: 'writeCpu', row, unit: 'CPU-s/GB', metric: 'CPU of all threads', limit: 'Probably the second write of each byte and its sync. This is not profiled.' },
+    {
+      key: 'writeCpu',
+      row,
+      unit: 'CPU-s/GB',
+      metric: 'CPU of all threads',
+      limit: 'Probably the second write of each byte and its sync. This is not profiled.',
+    },
     { key: 'writeLoop', row, unit: 'CPU-s/GB', metric: 'CPU of the event loop', oursOnly: true },
     { key: 'writeDiskBytes', row, unit: 'x', metric: 'bytes to the disk for each byte', oursOnly: true },
     { key: 'writeRss', row, unit: 'MB', metric: 'resident memory' },

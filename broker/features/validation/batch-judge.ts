@@ -163,9 +163,7 @@ export class BatchJudge {
         continue;
       }
       if (state.kind === 'needs-catch-up') scan.onCatchUp();
-      const load = await (state.kind === 'needs-types'
-        ? this.#loadTypes(state.schema)
-        : directory.catchUp());
+      const load = await (state.kind === 'needs-types' ? this.#loadTypes(state.schema) : directory.catchUp());
       if (load.kind === 'loaded') continue;
       faults.push(uncheckedFault(state.rules.onWrongId, load.message));
       if (state.rules.onWrongId === 'refused') break;
