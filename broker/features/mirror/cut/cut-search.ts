@@ -6,7 +6,8 @@
 // For example, this cluster has failed with a log up to 1,020, and the other one had copied it up to 1,000. The cut is 1,000. Other
 // results:
 //
-//   lacksRecords     The source has older records that this log lacks, although retention would keep them.
+//   lacksRecords     The source has older records that this log lacks, although retention would keep them. Or the
+//                    cut would leave a transaction open. Either way, the log is emptied at its first offset.
 //   copiesAgain      The records below the cut cannot stay, so the whole log is copied again.
 //   retainedOffset   The first local record that the source has deleted, although retention would keep it; or -1.
 //   returnOffset     For a cut in the bucket: the start of the aborted transactions that span the cut, or else the cut. Otherwise -1.
@@ -100,10 +101,23 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
   const removed = removedBy(found.offset, known);
   // A log that would be empty is copied from its very start, because the source partition may have older records.
   if (removed === 'all') return { ...removeAll, hasCommonRecord: found.hasCommonRecord, lacksRecords };
-  const copiesAgain = lacksRecords || (removed === 'some' && cutEmptiesLog(stored, found.offset));
+  // Before the source's start, the copy aborts its open transactions within the gap.
+  const mayHang = retainedOffset >= 0 && found.offset >= known.sourceStartOffset;
+  const startsOver =
+    lacksRecords || (mayHang && (await hasOpenBelow(stored.log, found.offset, known.sourceStartOffset)));
+  const copiesAgain = startsOver || (removed === 'some' && cutEmptiesLog(stored, found.offset));
   context.logCuts.onPlanned(leader, copiesAgain ? undefined : found.offset);
-  const returnOffset = lacksRecords ? -1 : await returnOffsetInBucket(context, stored.log, found.offset);
-  return { ...known, ...found, copiesAgain, lacksRecords, retainedOffset, returnOffset };
+  const returnOffset = startsOver ? -1 : await returnOffsetInBucket(context, stored.log, found.offset);
+  return { ...known, ...found, copiesAgain, lacksRecords: startsOver, retainedOffset, returnOffset };
+}
+
+/**
+ * True if a transaction that is open at the cut begins below the source's start. A source that has lost those
+ * records may not know the transaction, and then has no marker for it.
+ */
+async function hasOpenBelow(log: PartitionLog, cut: number, sourceStart: number): Promise<boolean> {
+  const { firstOffsets } = await openTransactionsAt(log, cut);
+  return firstOffsets.values().some((first) => first < sourceStart);
 }
 
 async function findSchemaClash(

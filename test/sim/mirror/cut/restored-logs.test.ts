@@ -5,6 +5,8 @@ import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts
 import { deleteRecords } from '../../../../client/admin/repair/record-deletion.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { resetShareOffsets, shareOffsets } from '../../../../client/share/share-offsets.ts';
+import { ClusterClient } from '../../../support/wire/cluster-client.ts';
+import { fixedRecord } from '../../../support/wire/fixed-records.ts';
 import { restoring } from '../../remote/restore-fixture.ts';
 import { tiered } from '../../remote/tiered-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
@@ -400,3 +402,32 @@ mirrorStory(
   },
   compacting,
 );
+
+for (const [place, later] of [
+  ['at', []],
+  ['after', ['later']],
+] as const)
+  mirrorStory(
+    `a failback that cuts ${place} the start of a restored standby reopens no transaction that the standby has lost`,
+    async (clusters) => {
+      const { source: a, target: b } = clusters;
+      await copy(clusters);
+      await b.admin.set('topic', 'remote.log.copy.disable', 'true');
+      const end = await new ClusterClient(a.cluster).begin('payments', orders, [fixedRecord(null, 'paid')]);
+      await untilCopied(b, a);
+      await saveAndRestore(b);
+      assert.equal(b.log(1).logStartOffset, 4);
+      await write(a, later);
+      await alterMirror(b.cluster, { name: 'other', action: 'resume' });
+      await untilCopied(b, a);
+      await leave(b, 'stop');
+      await end('commit');
+      await write(b, ['new']);
+      await createMirror(a, b);
+      assert.deepEqual(await cut(a, failback), [...values, 'paid']);
+      await untilCopied(a, b);
+      assert.equal(a.leader()!.lastStableOffset, b.leader()!.highWatermark, 'no transaction stays open');
+      await assertEqual(a, b);
+    },
+    targetBucket,
+  );
