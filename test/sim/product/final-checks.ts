@@ -14,7 +14,6 @@ import type { Replica } from '../../../broker/host/replication/replica.ts';
 import { listKept } from '../../../client/kept/kept-list.ts';
 import { isTransactionalBatch } from '../../../common/protocol/record-batch.ts';
 import { Violation } from '../../support/violation.ts';
-import { clockJumpMsMax } from '../cluster/faults.ts';
 import { simEpochMs } from '../world/sim-clock.ts';
 import type { Desk } from './admin/desk.ts';
 import { abortHanging } from './admin/elections.ts';
@@ -32,6 +31,7 @@ import { hasOffset, lateRequestMs } from './model/watched-bucket.ts';
 import { isReset, type WrittenRecord } from './model/written-records.ts';
 import { checkLossIsSurvived } from './racks.ts';
 import type { Registry } from './registry/registry.ts';
+import { alignClocks } from './clocks.ts';
 import { attempted, insist, type Fixture } from './fixture.ts';
 
 const readMsMax = 60_000;
@@ -86,12 +86,11 @@ export class FinalChecks {
     if (this.#registry !== undefined) await this.#registry.finish();
     await this.#giveUpDeletedRecords();
     const skews = machines.map(({ clock }) => clock.skewMs);
-    const alignClocks = (): void => machines.forEach(({ clock }) => (clock.skewMs = clockJumpMsMax));
     // A topic refuses records that are more than an hour ahead. Dead letters then wait until the clocks are corrected.
-    if (Math.max(...skews) - Math.min(...skews) > 3_600_000) alignClocks();
+    if (Math.max(...skews) - Math.min(...skews) > 3_600_000) alignClocks(this.#fixture);
     await this.#checkGroups();
     // A marker may have the time of a clock that was ahead.
-    if (skews.some((skewMs) => skewMs !== 0)) alignClocks();
+    if (skews.some((skewMs) => skewMs !== 0)) alignClocks(this.#fixture);
     // New leaders find the objects of late requests at once, and not after an hour.
     if (hasTieredTopic || setup.faults.some((name) => delayingFaults.includes(name)))
       await world.sleep(lateRequestMs);

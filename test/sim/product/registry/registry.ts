@@ -2,6 +2,7 @@
 import { createTopics } from '../../../../client/admin/admin.ts';
 import type { Prng } from '../../../../common/base/prng.ts';
 import { replicaOn } from '../model/ledger.ts';
+import { alignClocks, doMostClocksAgree } from '../clocks.ts';
 import { insist, type Fixture } from '../fixture.ts';
 import { destructiveFaults, loseLeader } from '../setup.ts';
 import { RegistryClient } from './registry-client.ts';
@@ -12,6 +13,8 @@ import { bodyOf, checkedTopic, contexts, schemasTopic } from './sample-schemas.t
 const clientCount = 12;
 const stepsOfRoundMax = 4;
 const pauseMsMax = 700;
+/** After a tombstone has stayed for so long, the administrator corrects clocks that have no majority. */
+const expiryPatienceMs = 30_000;
 /** Only the checks at the end of a run use this subject. */
 const lastSubject = 'last';
 
@@ -102,7 +105,10 @@ export class Registry {
           Buffer.from(server.machine.disk.readFile(logPath).subarray(0, size)).includes(`${lastSubject}"`),
         ),
       );
+    const { timers } = fixture.world;
+    const correctionAtMs = timers.nowMs + expiryPatienceMs;
     await insist(fixture, `see ${schemasTopic} without the records of a deleted subject`, async () => {
+      if (timers.nowMs > correctionAtMs && !doMostClocksAgree(fixture)) alignClocks(fixture);
       // Compaction leaves the newest segment alone, so the log needs further records.
       await client.setLevel('', 'BACKWARD');
       return !hasSubject();
