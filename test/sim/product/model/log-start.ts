@@ -16,17 +16,28 @@ export interface StartMove {
   readonly wallMs: number;
 }
 
-function exceedsSize({ history, term: { leader, records }, target }: StartMove): boolean {
+/**
+ * `retention.bytes` covers the passed records below this offset. The log may be smaller than the limit
+ * afterwards, because the same move can pass further records for their age.
+ */
+function oversizeEnd(move: StartMove, passed: readonly WrittenRecord[]): number {
+  const { history, term, target } = move;
+  const { leader, records } = term;
   const { log } = leader.stored;
   const { config, size, logStartOffset } = log;
-  if (config.retentionBytes < 0) return false;
+  if (config.retentionBytes < 0) return 0;
   // A closed partition shares the limit with its target.
-  if (target !== undefined) return true;
+  if (target !== undefined || size >= config.retentionBytes) return logStartOffset;
   const batches = new Set(records.slice(logStartOffset).flatMap((record) => record.batch));
   const committedBytes = [...batches].reduce((sum, { bytes }) => sum + bytes.length, 0);
   const emptyBytes = history.written.blankOffsets.size * batchHeaderBytes;
   const uncommittedBytes = bytesBetween(log, records.length, log.logEndOffset);
-  return Math.max(size, committedBytes + emptyBytes + uncommittedBytes) >= config.retentionBytes;
+  let laterBytes = committedBytes + emptyBytes + uncommittedBytes;
+  for (const batch of new Set(passed.map((record) => record.batch).reverse())) {
+    if (laterBytes >= config.retentionBytes) return batch.lastOffset + 1;
+    if (!batches.has(batch)) laterBytes += batch.bytes.length;
+  }
+  return 0;
 }
 
 /**
@@ -49,8 +60,10 @@ export function expiredAmong(move: StartMove, passed: readonly WrittenRecord[]):
   const { term, wallMs } = move;
   const { retentionMs, cleanupPolicy } = term.leader.stored.log.config;
   if (!cleanupPolicy.includes('delete')) return [];
-  if (exceedsSize(move)) return passed;
-  return passed.filter((record) => retentionMs >= 0 && wallMs - timeOf(record, term.records) >= retentionMs);
+  const end = oversizeEnd(move, passed);
+  const isOld = (record: WrittenRecord): boolean =>
+    retentionMs >= 0 && wallMs - timeOf(record, term.records) >= retentionMs;
+  return passed.filter((record) => record.offset < end || isOld(record));
 }
 
 /** True if retention may delete a record that the start has not passed yet. */
