@@ -6,6 +6,8 @@ import { test } from 'node:test';
 import { Prng } from '../../../common/base/prng.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { PowerCutError, SimDisk } from './sim-disk.ts';
+import { SimInode } from './sim-inode.ts';
+import { SimNames } from './sim-names.ts';
 import { SimTimers } from './sim-timers.ts';
 
 const seeds = 400;
@@ -263,4 +265,14 @@ test('a write into a page of zeros changes no other page', async () => {
   const disk = await makeDisk();
   writeFile(disk, '/d/zeros', filled(2 * pageBytes, 0)).writeSync([filled(1, 7)], 0);
   assert.equal(disk.readFile('/d/zeros').lastIndexOf(7), 0);
+});
+
+test('a slow sync of a folder does not undo a later one that has ended first', () => {
+  const names = new SimNames();
+  names.step([{ ...names.place('/a'), node: new SimInode() }]);
+  const ofSlowSync = names.stepsSoFar();
+  names.step([{ ...names.place('/a'), node: undefined }]);
+  names.syncFolder(names.root, names.stepsSoFar());
+  names.syncFolder(names.root, ofSlowSync);
+  assert.equal(names.survivor(new Prng(1), 'nothing').find('/a'), undefined);
 });

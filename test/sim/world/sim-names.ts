@@ -76,7 +76,9 @@ export class SimNames {
 
   syncFolder(folder: SimFolder, steps: readonly Step[]): void {
     const covered = new Set(steps.filter((step) => step.changes.some((one) => one.folder === folder)));
-    for (const step of covered) {
+    // A sync that began later may have ended first. To repeat its steps would undo the newer ones.
+    for (const step of this.#steps) {
+      if (!covered.has(step)) continue;
       for (const one of step.changes) change(one.folder.durable, one.name, one.node);
     }
     this.#steps = this.#steps.filter((step) => !covered.has(step));
