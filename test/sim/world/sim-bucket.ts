@@ -48,6 +48,10 @@ const noFaults = (): BucketFaults => ({
 const failure = (code: ObjectStoreErrorCode): ObjectStoreError =>
   new ObjectStoreError(code, `the simulated bucket answers ${code}`);
 
+function flip(bytes: Uint8Array, bit: number): void {
+  bytes[bit >> 3] = bytes[bit >> 3]! ^ (1 << (bit & 7));
+}
+
 interface Call<T> {
   readonly operation: BucketOperation;
   readonly key: string;
@@ -78,6 +82,8 @@ export class SimBucket {
   onRequest: (operation: BucketOperation, key: string) => void = () => {};
   readonly #timers: Timers;
   readonly #prng: Prng;
+  /** By key, the bit of a stored object that its upload has flipped. */
+  readonly #wrongBits = new Map<string, number>();
 
   constructor(timers: Timers, prng: Prng) {
     this.#timers = timers;
@@ -105,8 +111,7 @@ export class SimBucket {
 
   /** Inverts a bit of a stored object. */
   flipBit(key: string, position: number): void {
-    const bytes = this.objects.get(key)!;
-    bytes[position] = bytes[position]! ^ 1;
+    this.#flipAnother(key, this.objects.get(key)!, 0, 8 * position);
   }
 
   /** The port of one process. */
@@ -176,10 +181,17 @@ export class SimBucket {
     });
   }
 
-  #flip(bytes: Uint8Array, fault: keyof BucketFaults): void {
-    if (bytes.length === 0 || !this.#has(fault)) return;
-    const at = this.#prng.below(bytes.length);
-    bytes[at] = bytes[at]! ^ (1 << this.#prng.below(8));
+  #drawBit({ length }: Uint8Array, fault: keyof BucketFaults): number | undefined {
+    if (length === 0 || !this.#has(fault)) return undefined;
+    return 8 * this.#prng.below(length) + this.#prng.below(8);
+  }
+
+  /**
+   * Flips a bit of `bytes`, which begin at `position` of an object, or its neighbour if the upload has flipped
+   * that bit. Two flips that cancel would show the right bytes of a wrong object, which no read can detect.
+   */
+  #flipAnother(key: string, bytes: Uint8Array, position: number, bit: number): void {
+    flip(bytes, this.#wrongBits.get(key) === 8 * position + bit ? bit ^ 1 : bit);
   }
 
   #exceedsQuota(key: string, body: Uint8Array): boolean {
@@ -191,10 +203,13 @@ export class SimBucket {
   #put(key: string, body: Uint8Array, checksum: number): Call<void> {
     const effect = (): (() => void) => {
       if (this.#exceedsQuota(key, body)) throw failure('denied');
-      this.#flip(body, 'flippedUpload');
+      const bit = this.#drawBit(body, 'flippedUpload');
+      if (bit !== undefined) flip(body, bit);
       if (!this.ignoresChecksums && crc32c(body, 0, body.length) !== checksum) throw failure('checksum');
       this.generated.delete(key);
       this.objects.set(key, body);
+      if (bit === undefined) this.#wrongBits.delete(key);
+      else this.#wrongBits.set(key, bit);
       return () => {};
     };
     return { operation: 'put', key, bytes: body.length, effect };
@@ -207,7 +222,8 @@ export class SimBucket {
       if (position + into.length > body.length) throw failure('short');
       return () => {
         into.set(body.subarray(position, position + into.length));
-        this.#flip(into, 'flippedDownload');
+        const bit = this.#drawBit(into, 'flippedDownload');
+        if (bit !== undefined) this.#flipAnother(key, into, position, bit);
       };
     };
     return { operation: 'get', key, bytes: into.length, effect };
@@ -215,6 +231,7 @@ export class SimBucket {
 
   #delete(key: string): () => void {
     this.objects.delete(key);
+    this.#wrongBits.delete(key);
     this.generated.delete(key);
     return () => {};
   }
