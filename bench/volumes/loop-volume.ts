@@ -63,14 +63,16 @@ export async function cutPower(
   await useDirectIo(folder);
 }
 
-/** All bytes that the device has written, including the journal. */
-export async function deviceBytesOf({ device }: LoopVolume): Promise<number> {
+const statColumns = { writes: 4, writtenSectors: 6 } as const;
+
+async function deviceCounter({ device }: LoopVolume, name: keyof typeof statColumns): Promise<number> {
   const fields = (await readFile(`/sys/dev/block/${device}/stat`, 'utf8')).trim().split(/\s+/);
-  return Number(fields[6]) * sectorBytes;
+  return Number(fields[statColumns[name]]);
 }
 
+/** All bytes that the device has written, including the journal. */
+export const deviceBytesOf = async (volume: LoopVolume): Promise<number> =>
+  (await deviceCounter(volume, 'writtenSectors')) * sectorBytes;
+
 /** All write operations that the device has completed, including those of the journal. */
-export async function deviceWritesOf({ device }: LoopVolume): Promise<number> {
-  const fields = (await readFile(`/sys/dev/block/${device}/stat`, 'utf8')).trim().split(/\s+/);
-  return Number(fields[4]);
-}
+export const deviceWritesOf = (volume: LoopVolume): Promise<number> => deviceCounter(volume, 'writes');
