@@ -61,7 +61,8 @@ async function startBoth(context: TestContext, version: OldKafkaVersion): Promis
   const folder = await temporaryFolder('compare');
   context.after(() => removeFolder(folder));
   const authority = Authority.create(folder);
-  const kafka = await startOldKafka({ version, settings: kafkaSettings(version) });
+  const login = { 'security.protocol': 'SASL_PLAINTEXT', ...passwordLogin('PLAIN', 'ada', 'old-secret') };
+  const kafka = await startOldKafka({ version, login, settings: kafkaSettings(version) });
   context.after(() => kafka.remove());
   const caudal = await startCaudal({
     args: scramArguments('ada', 'new-secret'),
@@ -85,10 +86,7 @@ async function startBoth(context: TestContext, version: OldKafkaVersion): Promis
   return {
     kafkaLogFile: kafka.logFile,
     kafkaOptions: ['-b', kafka.bootstrap, '--command-config', join(folder, 'old'), '--timeout', '2m'],
-    inOld: await writerOf('old', kafka.bootstrap, {
-      'security.protocol': 'SASL_PLAINTEXT',
-      ...passwordLogin('PLAIN', 'ada', 'old-secret'),
-    }),
+    inOld: await writerOf('old', kafka.bootstrap, login),
     inNew: await writerOf('new', caudal.bootstrap, {
       'security.protocol': 'SASL_SSL',
       ...pemSettings(authority),

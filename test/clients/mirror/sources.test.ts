@@ -30,8 +30,10 @@ test('a mirror copies the effective settings, new partitions and ACLs of Kafka 2
   skip,
 }, async (context) => {
   const users = { username: 'ada', password: 'old-secret', user_ada: 'old-secret' };
+  const login = { 'security.protocol': 'SASL_PLAINTEXT', ...passwordLogin('PLAIN', 'ada', 'old-secret') };
   const kafka = await startOldKafka({
     version: '2.0.1',
+    login,
     settings: {
       'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT',
       'inter.broker.listener.name': 'PLAINTEXT',
@@ -44,7 +46,6 @@ test('a mirror copies the effective settings, new partitions and ACLs of Kafka 2
     },
   });
   context.after(() => kafka.remove());
-  const login = { 'security.protocol': 'SASL_PLAINTEXT', ...passwordLogin('PLAIN', 'ada', 'old-secret') };
   const source = await clientWith(kafka.bootstrap, login);
   context.after(() => source.close());
   await new ClusterClient(source).createTopic(

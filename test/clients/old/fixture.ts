@@ -12,7 +12,12 @@ import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { peerName } from '../../support/peer.ts';
 import { kcat } from '../../support/programs/kcat.ts';
-import { startOldKafka, startZooKeeper, type ZooKeeper } from '../../support/programs/old-kafka.ts';
+import {
+  startOldKafka,
+  startZooKeeper,
+  untilKnowEachOther,
+  type ZooKeeper,
+} from '../../support/programs/old-kafka.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import type { OldClient } from './drivers.ts';
@@ -90,6 +95,7 @@ export class OldFixture {
       const own = { ...settings, 'broker.id': id, 'zookeeper.session.timeout.ms': '18000' };
       brokers.push(await startOldKafka({ version: '3.9.1', zooKeeper, settings: own }));
     }
+    await untilKnowEachOther(brokers);
     return new OldFixture(brokers, zooKeeper);
   }
 

@@ -1,4 +1,4 @@
-/** A server in a JVM, with a temporary folder that holds its log. It counts as started when the log has a certain line. */
+/** A server in a JVM, with a temporary folder that holds its log. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,7 +12,10 @@ export interface JavaServerOptions {
   readonly folder: string;
   /** All arguments of `java`. */
   readonly args: readonly string[];
+  /** The server logs this line when it accepts connections. */
   readonly servingLine: RegExp;
+  /** Runs after that line. Resolves when the server can do its work. */
+  readonly untilReady: () => Promise<void>;
   /** A server that only this one uses. */
   readonly removesToo?: JavaServer | undefined;
 }
@@ -32,7 +35,7 @@ export class JavaServer {
   }
 
   async start(): Promise<void> {
-    const { args, servingLine } = this.#options;
+    const { args, servingLine, untilReady } = this.#options;
     const file = await open(this.logFile, 'w');
     const child = adopt(spawn('java', args, { stdio: ['ignore', file.fd, file.fd] }));
     this.#child = child;
@@ -45,6 +48,7 @@ export class JavaServer {
       }
       await sleep(startPollMs);
     }
+    await untilReady();
   }
 
   async stop(): Promise<void> {

@@ -6,6 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { clientWith, type Settings } from '../brokers/tls-fixture.ts';
 import { startedOrRemoved, temporaryFolder } from '../process.ts';
 import { reservePort } from '../reserved-port.ts';
 import { until } from '../until.ts';
@@ -50,13 +51,13 @@ export async function startZooKeeper(version: OldKafkaVersion = '3.9.1'): Promis
     folder,
     args: [...smallJvm(128), '-Dzookeeper.jmx.log4j.disable=true', '-cp', classPath, ...main],
     servingLine: /binding to port/,
+    // ZooKeeper listens before it serves, and closes the connections of clients until then.
+    untilReady: () =>
+      until('ZooKeeper serves', async () => (await zooKeeperStatus(port)).includes('Mode: '), {
+        pauseMs: 100,
+      }),
   });
-  await startedOrRemoved(server);
-  // ZooKeeper listens before it serves, and closes the connections of clients until then.
-  await until('ZooKeeper serves', async () => (await zooKeeperStatus(port)).includes('Mode: '), {
-    pauseMs: 100,
-  });
-  return Object.assign(server, { address: `127.0.0.1:${port}` });
+  return startedOrRemoved(Object.assign(server, { address: `127.0.0.1:${port}` }));
 }
 
 function zooKeeperStatus(port: number): Promise<string> {
@@ -69,7 +70,9 @@ function zooKeeperStatus(port: number): Promise<string> {
 export interface OldKafkaOptions {
   readonly version: OldKafkaVersion;
   /** Settings of the broker. They override the defaults, also `listeners` and `broker.id`. */
-  readonly settings?: Readonly<Record<string, string>>;
+  readonly settings?: Settings;
+  /** The security settings of a client, if the listener at `bootstrap` needs any. */
+  readonly login?: Settings;
   /** The port of `bootstrap` and of the default listener. If undefined, an unused port is reserved. */
   readonly port?: number;
   /** The ZooKeeper of a cluster with several brokers; the caller removes it. If undefined, the broker has its own. */
@@ -103,9 +106,26 @@ export async function startOldKafka(options: OldKafkaOptions): Promise<OldKafka>
     folder,
     args: [...smallJvm(384), '-cp', classPath, 'kafka.Kafka', file],
     servingLine: /KafkaServer id=\d+\] started/,
+    // A broker logs its start before it has metadata. Until then it knows no broker, and creates no topic.
+    untilReady: () => untilKnowsBrokers(bootstrap, 1, options.login),
     removesToo: options.zooKeeper === undefined ? zooKeeper : undefined,
   });
   return startedOrRemoved(Object.assign(server, { bootstrap, dataFolder, zooKeeper }));
+}
+
+/** The controller tells each broker separately about a new one. Until then, a topic cannot have a replica there. */
+export async function untilKnowEachOther(brokers: readonly { readonly bootstrap: string }[]): Promise<void> {
+  for (const { bootstrap } of brokers) await untilKnowsBrokers(bootstrap, brokers.length);
+}
+
+async function untilKnowsBrokers(bootstrap: string, count: number, login: Settings = {}): Promise<void> {
+  const client = await clientWith(bootstrap, login);
+  const knowsThem = async (): Promise<boolean> => (await client.metadata([])).brokers.length >= count;
+  try {
+    await until(`${bootstrap} knows ${count} brokers`, knowsThem, { pauseMs: 100 });
+  } finally {
+    client.close();
+  }
 }
 
 /** Settings for a single broker on a busy machine. */

@@ -8,7 +8,7 @@ import { CaudalCluster } from '../../../support/caudal-cluster.ts';
 import { ownClient } from '../../../support/own-client.ts';
 import { patienceMs } from '../../../support/patience.ts';
 import { KafkaCluster } from '../../../support/programs/kafka-cluster.ts';
-import { startOldKafka, startZooKeeper } from '../../../support/programs/old-kafka.ts';
+import { startOldKafka, startZooKeeper, untilKnowEachOther } from '../../../support/programs/old-kafka.ts';
 import { untilPasses } from '../../../support/until.ts';
 import type { DeferredCleanup } from './cleanup.ts';
 
@@ -138,6 +138,7 @@ export async function startSourceKafka(
     brokers.set(id, broker);
   };
   await Promise.all(brokerIds.map(start));
+  await untilKnowEachOther([...brokers.values()]);
   return new MoveCluster(brokers, later);
 }
 
