@@ -276,3 +276,15 @@ test('a slow sync of a folder does not undo a later one that has ended first', (
   names.syncFolder(names.root, ofSlowSync);
   assert.equal(names.survivor(new Prng(1), 'nothing').find('/a'), undefined);
 });
+
+test('a slow sync of a file does not undo a later one that has ended first', () => {
+  const file = new SimInode();
+  file.write(filled(1, 1), 0);
+  const ofSlowSync = file.syncImage();
+  file.write(filled(2, 2), 0);
+  file.finishSync(file.syncImage());
+  file.finishSync(ofSlowSync);
+  const left = new Uint8Array(2);
+  file.survivor(new Prng(1), 'nothing').read(left, 0);
+  assert.deepEqual([...left], [2, 2]);
+});

@@ -24,6 +24,8 @@ export interface InFlightWrite {
 }
 
 export interface SyncImage {
+  /** The syncs of a file are numbered in the order of their starts. */
+  readonly number: number;
   readonly pages: readonly Page[];
   readonly size: number;
 }
@@ -40,6 +42,8 @@ export class SimInode {
   #cached: Page[] = [];
   #durable: Page[] = [];
   #durableSize = 0;
+  #startedSyncs = 0;
+  #newestFinishedSync = 0;
   /** All sizes since the last sync, starting with the durable one. */
   #sizes: number[] = [0];
   /** Pages that a failed sync has marked as clean although the device does not have them. */
@@ -112,10 +116,12 @@ export class SimInode {
 
   /** Returns the state that a sync makes durable if it starts now. */
   syncImage(): SyncImage {
-    return { pages: this.#cached.slice(), size: this.size };
+    return { number: ++this.#startedSyncs, pages: this.#cached.slice(), size: this.size };
   }
 
   finishSync(image: SyncImage): void {
+    if (image.number < this.#newestFinishedSync) return;
+    this.#newestFinishedSync = image.number;
     const pages = Math.max(image.pages.length, this.#durable.length);
     for (let index = 0; index < pages; index++) {
       const page = image.pages[index];
