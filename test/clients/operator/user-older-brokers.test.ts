@@ -4,7 +4,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createTopics } from '../../../client/admin/admin.ts';
-import { buildOf, releases, skipWithoutCommit, today } from '../../process/releases/releases.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
+import { buildOf, releases, today } from '../../process/releases/releases.ts';
 import { startUserBroker } from './user-broker.ts';
 import { UserFixture } from './user-fixture.ts';
 

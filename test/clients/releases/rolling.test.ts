@@ -12,9 +12,10 @@ import { thisMachine } from '../../support/caudal.ts';
 import { fillQueue, QueueWorker } from '../../support/queue.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { textOf } from '../../process/releases/contents.ts';
 import { Ledger } from '../../process/releases/ledger.ts';
-import { buildOf, releases, skipWithoutCommit, today } from '../../process/releases/releases.ts';
+import { buildOf, releases, today } from '../../process/releases/releases.ts';
 import { quickSettings } from '../../process/releases/sample-data.ts';
 
 const release = releases().at(-1)!;

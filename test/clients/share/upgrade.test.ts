@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
-import { buildOf, releases, skipWithoutCommit, today } from '../../process/releases/releases.ts';
+import { buildOf, releases, today } from '../../process/releases/releases.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { brief } from './java-client.contract.ts';
 import { Queue, ShareDriver } from './share-driver.ts';
 

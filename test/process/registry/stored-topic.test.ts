@@ -7,7 +7,7 @@ import type { CaudalPeer } from '../../support/caudal.ts';
 import { untilPasses } from '../../support/until.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { buildOf, releases, skipWithoutCommit } from '../releases/releases.ts';
+import { buildOf, releases } from '../releases/releases.ts';
 import {
   askRegistry,
   avroOf,
@@ -20,6 +20,7 @@ import {
   schemaWithId,
   type StoredPair,
 } from '../../support/schemas/stored-schemas.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
 
 const metricsOf = async ({ admin }: CaudalPeer): Promise<string> =>
   (await fetch(`http://${admin}/metrics`)).text();

@@ -23,10 +23,11 @@ import { mustHold } from '../../support/violation.ts';
 import type { PointRow } from '../../../broker/features/backups/real/restore.ts';
 import { StrictS3 } from '../contract/strict-s3.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { contentsOf, textOf, valuesOf } from './contents.ts';
 import { differences } from './offers/offer.ts';
 import { outputOffers, schemaOfSample } from './offers/schemas.ts';
-import { type Build, buildOf, releases, skipWithoutCommit, today } from './releases.ts';
+import { type Build, buildOf, releases, today } from './releases.ts';
 import { quickSettings, SampleData, writeValues } from './sample-data.ts';
 
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';

@@ -11,7 +11,8 @@ import { patienceMs } from '../../support/patience.ts';
 import { untilPasses } from '../../support/until.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { buildOf, releases, skipWithoutCommit } from './releases.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
+import { buildOf, releases } from './releases.ts';
 
 const release = releases().find(({ commit }) => commit.startsWith('27cdbf08'))!;
 const valueBytes = 50_000;

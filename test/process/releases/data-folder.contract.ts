@@ -12,7 +12,8 @@ import { patienceMs } from '../../support/patience.ts';
 import { mustHold } from '../../support/violation.ts';
 import { type Contents, contentsOf } from './contents.ts';
 import { foreignClient } from '../../support/foreign-client.ts';
-import { buildOf, type Release, releases, skipWithoutCommit, today } from './releases.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
+import { buildOf, type Release, releases, today } from './releases.ts';
 import { quickSettings, SampleData, type Settings } from './sample-data.ts';
 
 export type Story = 'stopped' | 'killed' | 'with extreme settings';

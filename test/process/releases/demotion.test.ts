@@ -9,7 +9,8 @@ import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { thisMachine } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
-import { buildOf, releases, skipWithoutCommit, today } from './releases.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
+import { buildOf, releases, today } from './releases.ts';
 
 const release = releases().find(({ name }) => name === '27cdbf08')!;
 const skip = await skipWithoutCommit(release);

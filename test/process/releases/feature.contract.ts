@@ -5,7 +5,8 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { type CaudalOptions, type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { buildOf, type Release, releases, skipWithoutCommit, today } from './releases.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
+import { buildOf, type Release, releases, today } from './releases.ts';
 import { quickSettings } from './sample-data.ts';
 
 export interface BrokerWithClient {

@@ -14,7 +14,8 @@ import { type BrokerPool, brokerPools } from '../../../operator/runtime/resource
 import { ClusterFixture, key, type Spec } from '../../sim/operator/cluster-fixture.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
 import { root } from '../../support/repository.ts';
-import { releases, skipWithoutCommit } from './releases.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
+import { releases } from './releases.ts';
 
 type CreateController = typeof createBrokerClusterController;
 

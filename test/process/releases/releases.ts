@@ -7,7 +7,7 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cached, stampOf } from '../../support/cache.ts';
 import { caudalCommand } from '../../support/caudal.ts';
-import { mustRun, run } from '../../support/process.ts';
+import { mustRun } from '../../support/process.ts';
 import { root } from '../../support/repository.ts';
 import type { Offer, Offers } from './offers/offer.ts';
 
@@ -53,14 +53,6 @@ export function releases(): readonly Release[] {
       ];
       return { name: commit.slice(0, 8), commit, offers: new Map(offers) };
     });
-}
-
-/** The reason to skip tests that run the release, or false. */
-export async function skipWithoutCommit({ name, commit }: Release): Promise<string | false> {
-  const found = await run('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).catch(
-    () => undefined,
-  );
-  return found?.code !== 0 && `this clone lacks the commit ${name}; run git fetch --unshallow`;
 }
 
 /** Installs the packages that `code` needs. A release lists those that its own build would bundle among its tools, as devDependencies. */

@@ -25,9 +25,10 @@ import { untilPasses } from '../../support/until.ts';
 import { mustHold } from '../../support/violation.ts';
 import { record } from '../../support/wire/batch.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { StrictS3 } from '../contract/strict-s3.ts';
 import { type Contents, contentsOf, valuesOf } from './contents.ts';
-import { type Build, buildOf, type Release, releases, skipWithoutCommit, today } from './releases.ts';
+import { type Build, buildOf, type Release, releases, today } from './releases.ts';
 import { quickSettings, SampleData, writeValues } from './sample-data.ts';
 
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';

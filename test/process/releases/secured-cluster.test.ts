@@ -27,7 +27,8 @@ import { clientWith } from '../../support/brokers/tls-fixture.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { type Contents, contentsOf } from './contents.ts';
 import { foreignClient } from '../../support/foreign-client.ts';
-import { buildOf, releases, skipWithoutCommit, today } from './releases.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
+import { buildOf, releases, today } from './releases.ts';
 import { quickSettings, SampleData } from './sample-data.ts';
 
 const mechanism = 'SCRAM-SHA-256';

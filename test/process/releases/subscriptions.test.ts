@@ -10,7 +10,8 @@ import { caudalPeer } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
-import { buildOf, releases, skipWithoutCommit, today } from './releases.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
+import { buildOf, releases, today } from './releases.ts';
 
 const release = releases().find(({ name }) => name === 'e26475b8')!;
 

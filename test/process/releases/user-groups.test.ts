@@ -26,7 +26,8 @@ import { removeFolder, stopChild, temporaryFolder } from '../../support/process.
 import { reservePort } from '../../support/reserved-port.ts';
 import { IdentityProvider } from '../../support/sasl.ts';
 import { untilPasses } from '../../support/until.ts';
-import { buildOf, releases, skipWithoutCommit, today } from './releases.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
+import { buildOf, releases, today } from './releases.ts';
 
 type NodeSettings = Readonly<Record<string, string>>;
 

@@ -2,8 +2,9 @@
 import { test } from 'node:test';
 import { startCaudal } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
+import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { assertRecords, LargeWrites, setWalLevel } from '../broker/large-writes.ts';
-import { buildOf, releases, skipWithoutCommit } from './releases.ts';
+import { buildOf, releases } from './releases.ts';
 
 const all = releases();
 const cases = [
