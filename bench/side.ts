@@ -4,7 +4,8 @@
  * Experiments use only this class, so the benchmark can be tested with the same kind of broker on both sides. Each side has at most
  * one long-lived, warmed-up broker, and one such cluster of three brokers. Experiments that need a new process start their own.
  */
-import { caudalCommand, startCaudal } from '../test/support/caudal.ts';
+import { caudalCommand, startCaudal, thisMachine } from '../test/support/caudal.ts';
+import { CaudalCluster } from '../test/support/caudal-cluster.ts';
 import { KafkaCluster } from '../test/support/programs/kafka-cluster.ts';
 import { startKafka } from '../test/support/programs/kafka-peer.ts';
 import type { Peer, PeerName } from '../test/support/peer.ts';
@@ -12,7 +13,7 @@ import { removeFolder, temporaryFolder } from '../test/support/process.ts';
 import { Broker, type Durability } from './broker.ts';
 import { BrokerCluster } from './broker-cluster.ts';
 import { BrokerProbe } from './fleet/broker-probe.ts';
-import { type FleetCluster, secureListeners, startCaudalNodes } from './fleet/fleet-cluster.ts';
+import { type FleetCluster, secureListeners } from './fleet/fleet-cluster.ts';
 
 /** Defaults of Kafka's start script. */
 export const kafkaJvmFlags: readonly string[] = [
@@ -155,13 +156,19 @@ export class Side {
       return { cluster: await own(brokers), secure, probe: undefined };
     }
     const probe = new BrokerProbe(folder);
-    const nodes = secure.addresses.map((address, index) => ({
-      program: [...probe.within, ...this.#program],
-      args: ['--listener', address],
-      settings: { ...settings, ...fixedPlacement },
-      ...(options.dataFolders && { dataFolder: options.dataFolders[index]! }),
-    }));
-    return { cluster: await own(await startCaudalNodes(nodes, owned)), secure, probe };
+    const { dataFolders } = options;
+    const caudal = await CaudalCluster.start(
+      clusterSize,
+      { ...settings, ...fixedPlacement },
+      () => thisMachine,
+      {
+        program: [...probe.within, ...this.#program],
+        argsOf: (id) => ['--listener', secure.addresses[id - 1]!],
+        ...(dataFolders && { dataFolderOf: (id) => dataFolders[id - 1]! }),
+      },
+    );
+    owned.defer(() => caudal.remove());
+    return { cluster: await own(caudal.brokers), secure, probe };
   }
 
   async #clusterOf(peers: ReadonlyMap<number, Peer>): Promise<BrokerCluster> {

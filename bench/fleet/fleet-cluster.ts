@@ -1,10 +1,5 @@
 /** A cluster for the fleet: each broker has a second listener with TLS and SCRAM, and Caudal's brokers have the probe. */
-import { untilVoters } from '../../client/admin/quorum-description.ts';
-import { type CaudalOptions, caudalPeer } from '../../test/support/caudal.ts';
 import { Authority, pemSettings } from '../../test/support/certificates.ts';
-import { ownClient } from '../../test/support/own-client.ts';
-import { patienceMs } from '../../test/support/patience.ts';
-import type { Peer } from '../../test/support/peer.ts';
 import { reservePort } from '../../test/support/reserved-port.ts';
 import type { BrokerCluster } from '../broker-cluster.ts';
 import type { BrokerProbe } from './broker-probe.ts';
@@ -38,25 +33,4 @@ export async function secureListeners(count: number, folder: string): Promise<Se
       ...pemSettings(authority, authority.issue('broker')),
     },
   };
-}
-
-/** Like `CaudalCluster.start`, but each broker has arguments of its own. Returns the brokers by node ID. */
-export async function startCaudalNodes(
-  nodes: readonly CaudalOptions[],
-  owned: AsyncDisposableStack,
-): Promise<Map<number, Peer>> {
-  const controllers = await reserveAddresses(nodes.length);
-  const peers = new Map<number, Peer>();
-  for (const [index, node] of nodes.entries()) {
-    const id = index + 1;
-    const quorum = ['--node-id', `${id}`, '--controller', controllers[index]!, '--peers', controllers.join()];
-    const settings = { ...node.settings, 'broker.rack': `zone-${id}` };
-    const peer = await caudalPeer({ ...node, settings, args: [...quorum, ...(node.args ?? [])] });
-    owned.defer(() => peer.remove());
-    peers.set(id, peer);
-  }
-  await Promise.all(Array.from(peers.values(), (peer) => peer.start()));
-  const client = ownClient(Array.from(peers.values(), ({ bootstrap }) => bootstrap).join());
-  await untilVoters(client, nodes.length, patienceMs).finally(() => client.close());
-  return peers;
 }

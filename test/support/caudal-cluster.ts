@@ -33,6 +33,8 @@ export async function untilReplicated(brokers: Iterable<CaudalPeer>): Promise<vo
 export interface ClusterOptions extends Pick<CaudalOptions, 'program' | 'registry'> {
   /** Settings of single brokers, such as another rack. */
   readonly settingsOf?: (id: number) => CaudalOptions['settings'];
+  /** Further arguments of single brokers, such as a second listener. */
+  readonly argsOf?: (id: number) => readonly string[];
   /** Default: temporary folders. */
   readonly dataFolderOf?: (id: number) => string;
   /** Default: all brokers. */
@@ -58,7 +60,7 @@ export class CaudalCluster {
     size: number,
     settings: CaudalOptions['settings'] = {},
     hostOf: (id: number) => BrokerHost = () => thisMachine,
-    { settingsOf, dataFolderOf, voters = size, ...more }: ClusterOptions = {},
+    { settingsOf, argsOf, dataFolderOf, voters = size, ...more }: ClusterOptions = {},
   ): Promise<CaudalCluster> {
     const controllers: string[] = [];
     while (controllers.length < size)
@@ -66,7 +68,8 @@ export class CaudalCluster {
     const brokers = new Map<number, CaudalPeer>();
     for (const [index, controller] of controllers.entries()) {
       const id = index + 1;
-      const args = ['--node-id', String(id), '--controller', controller, '--peers', controllers.join(',')];
+      const quorum = ['--node-id', String(id), '--controller', controller, '--peers', controllers.join(',')];
+      const args = [...quorum, ...(argsOf?.(id) ?? [])];
       const own = {
         ...(hostOf(id) === thisMachine ? {} : tokenSettings),
         ...settings,

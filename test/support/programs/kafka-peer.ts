@@ -35,8 +35,6 @@ export interface KafkaOptions {
   readonly settings?: Readonly<Record<string, string>>;
   /** An existing data folder. If undefined, a temporary one is created, and `remove` deletes it. */
   readonly dataFolder?: string;
-  /** host:port of a further listener. It has the name that Caudal gives to a second `--listener`: PLAINTEXT2. */
-  readonly secondListener?: string | undefined;
   /** Heap of the JVM in megabytes. */
   readonly heapMb?: number;
   /** All flags of the JVM, instead of those for a quick start. Benchmarks need fully compiled code. */
@@ -202,20 +200,12 @@ const ownClusterProperties = ({ settings, ...node }: Omit<NodeProperties, 'roles
 interface NodeProperties {
   readonly host?: BrokerHost;
   readonly roles: string;
-  readonly secondListener?: string | undefined;
   readonly ports: KafkaPorts;
   readonly dataFolder: string;
   readonly settings: Readonly<Record<string, string>>;
 }
 
-function propertiesOf({
-  roles,
-  ports,
-  dataFolder,
-  settings,
-  secondListener,
-  host = thisMachine,
-}: NodeProperties): string {
+function propertiesOf({ roles, ports, dataFolder, settings, host = thisMachine }: NodeProperties): string {
   const addresses = {
     broker: `PLAINTEXT://${host.address}:${ports.broker}`,
     controller: `CONTROLLER://${host.address}:${ports.controller}`,
@@ -223,7 +213,6 @@ function propertiesOf({
   const listeners = roles
     .split(',')
     .map((role) => addresses[role as keyof typeof addresses])
-    .concat(secondListener === undefined ? [] : `PLAINTEXT2://${secondListener}`)
     .join();
   const properties = {
     'process.roles': roles,
