@@ -1,4 +1,4 @@
-/** Sends the requests of the User controller. Quotas and rules are read first, so an unchanged User adds nothing to the metadata log. */
+/** Sends the requests of the User controller. It reads first, so an unchanged User adds nothing to the metadata log or the audit log. */
 import { certificateIdsConfig } from '../../common/base/certificate-id.ts';
 import { userOwnerConfigPrefix } from '../../common/protocol/operator-memory.ts';
 import { nodeCryptography } from '../../common/os/cryptography.ts';
@@ -32,7 +32,9 @@ export class KafkaUserAdmin implements UserAdmin {
   }
 
   owner(cluster: ObjectKey, user: string): Promise<UserOwner | undefined> {
-    return this.#ask(cluster, async (kafka) => parseOwner((await ownerEntry(kafka, user))?.value ?? ''));
+    return this.#ask(cluster, async (kafka) =>
+      parseOwner((await settingOf(kafka, userOwnerConfigPrefix + user))?.value ?? ''),
+    );
   }
 
   setOwner(cluster: ObjectKey, user: string, owner: UserOwner | undefined): Promise<void> {
@@ -43,7 +45,7 @@ export class KafkaUserAdmin implements UserAdmin {
         : { set: new Map([[name, ownerText(owner)]]), remove: [] };
     return this.#ask(cluster, async (kafka) => {
       // Some older brokers store an unknown name, and hide its value. Each reconciliation would write it again.
-      if (owner !== undefined && (await ownerEntry(kafka, user))?.value === null) return;
+      if (owner !== undefined && (await settingOf(kafka, name))?.value === null) return;
       try {
         await alterConfigs(kafka, allBrokers, change);
       } catch (error) {
@@ -74,7 +76,11 @@ export class KafkaUserAdmin implements UserAdmin {
       remove: [],
       [isValid ? 'append' : 'subtract']: new Map([[certificateIdsConfig, id]]),
     };
-    return this.#ask(cluster, (kafka) => alterConfigs(kafka, allBrokers, change));
+    return this.#ask(cluster, async (kafka) => {
+      // A revocation is always sent: no later reconciliation would correct a stale read.
+      if (isValid && (await settingOf(kafka, certificateIdsConfig))?.value?.split(',').includes(id)) return;
+      await alterConfigs(kafka, allBrokers, change);
+    });
   }
 
   setAccess(cluster: ObjectKey, principal: string, rules: readonly AccessRule[]): Promise<boolean> {
@@ -109,8 +115,7 @@ export class KafkaUserAdmin implements UserAdmin {
   }
 }
 
-async function ownerEntry(kafka: Cluster, user: string): Promise<ConfigEntry | undefined> {
-  const name = userOwnerConfigPrefix + user;
+async function settingOf(kafka: Cluster, name: string): Promise<ConfigEntry | undefined> {
   const described = await describeConfigs(kafka, allBrokers.type, [allBrokers.name], {
     keys: [name],
     rejectsErrors: true,

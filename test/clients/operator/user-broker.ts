@@ -28,6 +28,7 @@ export interface UserBroker {
   /** A super user. */
   readonly admin: Cluster;
   readonly folder: string;
+  readonly logFile: string;
   /** Returns a client that knows only the `client.properties` of a Secret. */
   connect(texts: StringMap): Promise<Cluster>;
   /** Restarts the broker with the `caudal` command of another release. */
@@ -117,6 +118,7 @@ export async function startUserBroker(options: UserBrokerOptions): Promise<UserB
     authorities: secretWith(metadata, authorityTexts({ current, since: '', request: '' })),
     admin: clients[0]!,
     folder,
+    logFile: peer.logFile,
     async connect(texts) {
       const settings = new Map(Object.entries(parseJavaProperties(texts['client.properties']!)));
       const ports = await securePorts(systemClientPorts(), settings);

@@ -2,14 +2,17 @@
 // the Secret.
 
 import assert from 'node:assert/strict';
-import { writeFile } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { certificateIdsConfig } from '../../../common/base/certificate-id.ts';
 import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { aclText } from '../../../common/protocol/acl.ts';
 import { createAcls, describeAcls } from '../../../client/admin/acls.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
-import { describeQuotas } from '../../../client/admin/quotas.ts';
+import { alterConfigs } from '../../../client/admin/configs.ts';
+import { alterQuotas, describeQuotas } from '../../../client/admin/quotas.ts';
 import { deleteScramCredential, setScramCredential } from '../../../client/admin/scram-credentials.ts';
 import type { AccessRule } from '../../../operator/api/v1alpha1/user.ts';
 import { certificateFor } from '../../../operator/broker-cluster/security/cert-manager.ts';
@@ -125,6 +128,48 @@ test('a password stays the same, and changes in the brokers are undone without a
     [await fixture.seenWith(secret), await fixture.seenWith(fixture.secret('bob'))],
     ['refused', 'orders'],
   );
+});
+
+/** Returns the audit lines of `work`. The log may be written late, so two other changes mark the start and the end. */
+async function auditedDuring(work: () => Promise<unknown>): Promise<string[]> {
+  const user = randomUUID();
+  const isMark = (line: string): boolean => line.includes(user);
+  const audited = async (): Promise<string[]> =>
+    (await readFile(guarded.logFile, 'utf8')).split('\n').filter((line) => line.includes('"audit"'));
+  await alterQuotas(guarded.admin, { user }, { producer_byte_rate: 1 });
+  await work();
+  await alterQuotas(guarded.admin, { user }, { producer_byte_rate: undefined });
+  const lines = await eventually(audited, (all) => all.filter(isMark).length === 2);
+  return lines.slice(lines.findIndex(isMark) + 1, lines.findLastIndex(isMark));
+}
+
+for (const type of ['scram-sha-512', 'tls']) {
+  test(`${type}: an unchanged User adds nothing to the audit log, and causes no write to Kubernetes`, async (context) => {
+    const fixture = new UserFixture(context, guarded);
+    const name = `quiet-${type}`;
+    await fixture.apply(name, {
+      authentication: { type },
+      access: [reading('orders'), { ...reading('shop-*'), host: '::1' }],
+      quotas: { producerByteRate: 1_000_000 },
+    });
+    assert.equal(fixture.ready(name), 'True Reconciled');
+    const writes = fixture.kubernetes.writes.length;
+    assert.deepEqual(await auditedDuring(() => fixture.driver.elapse(180_000)), []);
+    assert.equal(fixture.kubernetes.writes.length, writes);
+  });
+}
+
+test('the id of a certificate returns after a person has removed it from the brokers', async (context) => {
+  const fixture = new UserFixture(context, guarded);
+  await fixture.apply('uma', { authentication: { type: 'tls' }, access: [reading('orders')] });
+  await alterConfigs(
+    guarded.admin,
+    { type: 'broker', name: '' },
+    { set: new Map([[certificateIdsConfig, 'other']]), remove: [] },
+  );
+  assert.equal(await fixture.seenWith(fixture.secret('uma')), 'refused');
+  await fixture.driver.elapse(60_000);
+  assert.equal(await fixture.seenWith(fixture.secret('uma')), 'orders');
 });
 
 test('a new ca.crt reaches the Secret, and the brokers keep the salt of the password', async (context) => {
