@@ -75,12 +75,14 @@ const settingOf = ({
   name,
   value,
   readOnly,
+  isSensitive,
   configType,
   synonyms,
 }: DescribeConfigsResponseConfig): Setting => ({
   name,
   type: types.get(configType) ?? 'text',
-  readOnly,
+  // A hidden value never equals that of the spec. Only the annotation of a new pod shows that the broker has it.
+  readOnly: readOnly || isSensitive,
   value,
   ...settingLayers(name, synonyms),
 });

@@ -22,9 +22,7 @@ function canonicalText(type: SettingType, text: string): string {
     case 'number':
       return trimmed === '' || Number.isNaN(Number(trimmed)) ? trimmed : String(Number(trimmed));
     case 'list':
-      return trimmed
-        .split(',')
-        .map((item) => item.trim())
+      return [...new Set(trimmed.split(',').map((item) => item.trim()))]
         .filter((item) => item !== '')
         .join(',');
     case 'text':

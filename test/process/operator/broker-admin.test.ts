@@ -119,6 +119,24 @@ test('dynamic settings are set and removed until the plan is empty', async () =>
   assert.equal((await settingOf('log.retention.ms')).altered, undefined);
 });
 
+for (const { what, name, value, restarts } of [
+  {
+    what: 'a list with a repeated item',
+    name: 'log.cleanup.policy',
+    value: 'compact,compact',
+    restarts: false,
+  },
+  { what: 'a value that the broker hides', name: 'ssl.key.password', value: 'secret', restarts: true },
+]) {
+  test(`${what} is not written again by each plan`, async (context) => {
+    context.after(() => admin.alter(address, 1, { set: new Map(), remove: [name] }));
+    const plan = async () => settingsPlan(new Map([[name, value]]), [await settingOf(name)]);
+    const { change } = await plan();
+    if (change !== undefined) await admin.alter(address, 1, change);
+    assert.deepEqual(await plan(), { change: undefined, restart: restarts ? [name] : [] });
+  });
+}
+
 test('a rejected change has the message of the broker and changes nothing', async () => {
   const set = new Map([
     ['log.segment.bytes', 'many'],
