@@ -576,8 +576,8 @@ export interface SurveyMirrorResponseCut {
   endOffset: number;
   sourceStartOffset: number;
   tornTransactions: SurveyMirrorResponseTornTransaction[];
-  /** The source cluster has records below that offset which this log lacks, so the log is copied again. */
-  lacksRecords: boolean;
+  /** The log is copied again, because it lacks older records of the source, or might keep a transaction open. */
+  cutsAtFirstOffset: boolean;
   /** Of the first record below sourceStartOffset that retention would keep; -1: none. */
   retainedOffset: number;
   /** Of the first aborted transaction that a cut in the bucket splits, or else the cut; -1: the cut is on the disk. */
@@ -586,7 +586,7 @@ export interface SurveyMirrorResponseCut {
 }
 
 export function surveyMirrorResponseCut(fields: Partial<SurveyMirrorResponseCut> = {}): SurveyMirrorResponseCut {
-  return { topicId: zeroUuid, index: 0, leaderEpoch: 0, failure: '', cause: '', message: '', sourceTopicId: zeroUuid, sourceLeaderEpochs: [], hasCommonRecord: false, isCopiedAtSource: false, offset: 0, copiesAgain: false, startOffset: 0, endOffset: 0, sourceStartOffset: 0, tornTransactions: [], lacksRecords: false, retainedOffset: -1, returnOffset: -1, ...fields };
+  return { topicId: zeroUuid, index: 0, leaderEpoch: 0, failure: '', cause: '', message: '', sourceTopicId: zeroUuid, sourceLeaderEpochs: [], hasCommonRecord: false, isCopiedAtSource: false, offset: 0, copiesAgain: false, startOffset: 0, endOffset: 0, sourceStartOffset: 0, tornTransactions: [], cutsAtFirstOffset: false, retainedOffset: -1, returnOffset: -1, ...fields };
 }
 
 export function readSurveyMirrorResponseCut(reader: Reader, version: number): SurveyMirrorResponseCut {
@@ -616,7 +616,7 @@ export function readSurveyMirrorResponseCut(reader: Reader, version: number): Su
     const count = reader.compactArrayLength();
     tornTransactions = reader.list(count, readSurveyMirrorResponseTornTransaction, version);
   }
-  let lacksRecords: boolean = false;
+  let cutsAtFirstOffset: boolean = false;
   let retainedOffset: number = -1;
   let returnOffset: number = -1;
   let unknownTags: UnknownTag[] | undefined;
@@ -626,7 +626,7 @@ export function readSurveyMirrorResponseCut(reader: Reader, version: number): Su
       const size = reader.uvarint();
       if (tag === 0) {
         const outer = reader.beginTag(size);
-        lacksRecords = reader.bool();
+        cutsAtFirstOffset = reader.bool();
         reader.endTag(outer);
         continue;
       }
@@ -646,7 +646,7 @@ export function readSurveyMirrorResponseCut(reader: Reader, version: number): Su
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SurveyMirrorResponseCut = { topicId, index: indexField, leaderEpoch, failure, cause, message, sourceTopicId, sourceLeaderEpochs, hasCommonRecord, isCopiedAtSource, offset, copiesAgain, startOffset, endOffset, sourceStartOffset, tornTransactions, lacksRecords, retainedOffset, returnOffset };
+  const value: SurveyMirrorResponseCut = { topicId, index: indexField, leaderEpoch, failure, cause, message, sourceTopicId, sourceLeaderEpochs, hasCommonRecord, isCopiedAtSource, offset, copiesAgain, startOffset, endOffset, sourceStartOffset, tornTransactions, cutsAtFirstOffset, retainedOffset, returnOffset };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -677,7 +677,7 @@ export function writeSurveyMirrorResponseCut(writer: Writer, value: SurveyMirror
     writer.list(items, writeSurveyMirrorResponseTornTransaction, version);
   }
   {
-    const has0 = value.lacksRecords !== false;
+    const has0 = value.cutsAtFirstOffset !== false;
     const has1 = value.retainedOffset !== -1;
     const has2 = value.returnOffset !== -1;
     writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
@@ -685,7 +685,7 @@ export function writeSurveyMirrorResponseCut(writer: Writer, value: SurveyMirror
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
-      tagged.bool(value.lacksRecords);
+      tagged.bool(value.cutsAtFirstOffset);
       writer.endTag(0, tagged);
     }
     if (has1) {

@@ -143,7 +143,10 @@ export class CopyWriter implements AckWaiter {
     for (const batch of emptyBatches(gap, this.#context.ports.crc32c)) this.append(batch, undefined);
   }
 
-  /** Ends the open transactions with markers at the offsets below `end`. Their records must be below the log start already. */
+  /**
+   * Ends as many open transactions as there are offsets below `end`. Their records must be below the log start
+   * already. The source may still send the markers of the others; if not, `NewBatches.onCaughtUp` finds them.
+   */
   abortDeletedTransactions(end: number): void {
     const { clock, crc32c } = this.#context.ports;
     const { producers, logStartOffset } = this.#leader.stored.log;

@@ -11,6 +11,7 @@ import {
 import type { MirrorProblem } from '../../../../common/protocol/mirror/mirror-problem.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { dutyOf } from '../rules/copy/copy-duty.ts';
+import { stillOpen } from '../rules/copy/hanging-transactions.ts';
 import { isSameHistory } from '../rules/copy/source-history.ts';
 import { type CommittedReset, resetLog } from '../leader/log-reset.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
@@ -143,8 +144,9 @@ export class MirroredPartition {
   /** A transaction whose outcome the metadata has does not count, because the end of the copy writes its marker. */
   #openTransactions(): number {
     const { producers } = this.copy.leader.stored.log;
-    const decided = (this.#state?.unmarkedTransactions ?? []).filter(
-      ({ producerId, firstOffset }) => producers.get(producerId)?.currentTxnFirstOffset === firstOffset,
+    // A batch that is not stable at the source may belong to the next transaction of that producer.
+    const decided = stillOpen(this.#state?.unmarkedTransactions ?? [], producers).filter(
+      ({ lastOffset }) => lastOffset < this.copy.hanging.sourceStableOffset,
     );
     return [...producers.transactions.openProducers()].length - decided.length;
   }

@@ -95,7 +95,7 @@ export class NewBatches {
     this.#copy = copy;
   }
 
-  /** Only a log of Caudal with objects can lose markers, and a compacted one has no objects. */
+  /** Only a log of Caudal with objects can keep records without their marker. A compacted one has no objects. */
   #mayLackMarkers(link: ReachedSource): boolean {
     return link.isCaudal() && !this.#copy.topic.config.cleanupPolicy.includes('compact');
   }
@@ -145,9 +145,11 @@ export class NewBatches {
   /** The copy has all records of an answer with this last stable offset. */
   onCaughtUp(link: ReachedSource, lastStableOffset: number): void {
     const { hanging, sourceStart: startOffset } = this.#copy;
-    const ended = hanging.unknown({ startOffset, lastStableOffset });
-    if (ended.length > 0 && this.#mayLackMarkers(link))
-      this.#copy.runAside(() => this.#askOutcomes(link, ended, startOffset));
+    hanging.sourceStableOffset = lastStableOffset;
+    const ended = hanging
+      .unknown({ startOffset, lastStableOffset })
+      .filter(({ lastOffset }) => lastOffset < startOffset || this.#mayLackMarkers(link));
+    if (ended.length > 0) this.#copy.runAside(() => this.#askOutcomes(link, ended, startOffset));
   }
 
   /**
@@ -183,7 +185,9 @@ export class NewBatches {
   }
 
   #onLostMarker(open: OpenCopiedTransaction, isCommitted: boolean): void {
-    const { producerId, firstOffset } = open;
+    const { producerId, firstOffset, lastOffset } = open;
+    const { topic, sourceStart } = this.#copy;
+    const remedy = `caudal mirror recover ${topic.image.mirror?.mirror} --topic ${topic.name}`;
     this.#copy.hanging.onFound(open, isCommitted);
     this.#context.ports.logger.warn(
       'the source cluster has lost the marker of a transaction, so read_committed consumers of the copy wait there',
@@ -192,6 +196,7 @@ export class NewBatches {
         producerId,
         firstOffset,
         outcome: outcomeName(isCommitted),
+        ...(lastOffset < sourceStart && { remedy }),
       },
     );
   }

@@ -6,11 +6,13 @@
 // For example, this cluster has failed with a log up to 1,020, and the other one had copied it up to 1,000. The cut is 1,000. Other
 // results:
 //
-//   lacksRecords     The source has older records that this log lacks, although retention would keep them. Or the
-//                    cut would leave a transaction open. Either way, the log is emptied at its first offset.
-//   copiesAgain      The records below the cut cannot stay, so the whole log is copied again.
-//   retainedOffset   The first local record that the source has deleted, although retention would keep it; or -1.
-//   returnOffset     For a cut in the bucket: the start of the aborted transactions that span the cut, or else the cut. Otherwise -1.
+//   cutsAtFirstOffset   The log is emptied, and forgets its producers. Either it lacks older records of the
+//                       source that retention would keep, or a transaction might stay open for ever.
+//   copiesAgain         The records below the cut cannot stay, so the whole log is copied again.
+//   retainedOffset      The first local record that the source has deleted, although retention would keep it;
+//                       or -1.
+//   returnOffset        For a cut in the bucket: the start of the aborted transactions that span the cut, or
+//                       else the cut. Otherwise -1.
 //
 // See `docs/internals/mirror-log.md#the-cut`.
 
@@ -36,8 +38,10 @@ import { type ComparisonContext, lastBatchBefore } from '../copy/local-batches.t
 import { missingOffsets, retainedBelow, type StartsContext, wholeFrom } from '../copy/log-starts.ts';
 import type { ReachedPartition } from '../copy/source-questions.ts';
 import type { ComparedRange } from '../rules/copy/common-end-search.ts';
+import { stillOpen } from '../rules/copy/hanging-transactions.ts';
 import { lastLossBelow, localRecordsOf, removedBy, sharedHistoryEnd } from '../rules/cut/cut-offset.ts';
 import { AddedVersions, schemaClash } from '../rules/cut/schema-clashes.ts';
+import { mayLeaveTransactionOpen } from './left-open.ts';
 import { sourcePartitionOf, type SourceTopicFacts } from './source-topic-facts.ts';
 
 export interface SearchedPartition {
@@ -83,9 +87,10 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
   if (!ends.has(index) || records === 'obsolete') return removeAll;
   const source = sourcePartitionOf(searched.source, facts, index);
   const lacksRecords = (await missingOffsets(context, searched, source, known.sourceStartOffset)).length > 0;
-  if (records === 'current' && !lacksRecords) return keepAll;
+  const needsNewCopy = lacksRecords || (records === 'current' && hangsBelow(leader, known.sourceStartOffset));
+  if (records === 'current' && !needsNewCopy) return keepAll;
   const retainedOffset = (await retainedBelow(context, searched, known.sourceStartOffset)) ?? -1;
-  if (records === 'checked' && !lacksRecords) return { ...keepAll, retainedOffset };
+  if (records === 'checked' && !needsNewCopy) return { ...keepAll, retainedOffset };
   const found = await compareLogs(context, searched, source, known);
   const isRelated = found.hasCommonRecord || known.isCopiedAtSource || route.topicId === topic.id;
   // Only a failback is refused. In a recovery, nobody could resolve the clash, because a mirrored topic takes no deletion of a schema.
@@ -100,24 +105,20 @@ export async function searchCut(context: SearchContext, searched: SearchedPartit
   }
   const removed = removedBy(found.offset, known);
   // A log that would be empty is copied from its very start, because the source partition may have older records.
-  if (removed === 'all') return { ...removeAll, hasCommonRecord: found.hasCommonRecord, lacksRecords };
-  // Before the source's start, the copy aborts its open transactions within the gap.
-  const mayHang = retainedOffset >= 0 && found.offset >= known.sourceStartOffset;
-  const startsOver =
-    lacksRecords || (mayHang && (await hasOpenBelow(stored.log, found.offset, known.sourceStartOffset)));
-  const copiesAgain = startsOver || (removed === 'some' && cutEmptiesLog(stored, found.offset));
+  if (removed === 'all')
+    return { ...removeAll, hasCommonRecord: found.hasCommonRecord, cutsAtFirstOffset: needsNewCopy };
+  const offsets = { cut: found.offset, sourceStart: known.sourceStartOffset };
+  const cutsAtFirstOffset = needsNewCopy || (await mayLeaveTransactionOpen(stored.log, offsets));
+  const copiesAgain = cutsAtFirstOffset || (removed === 'some' && cutEmptiesLog(stored, found.offset));
   context.logCuts.onPlanned(leader, copiesAgain ? undefined : found.offset);
-  const returnOffset = startsOver ? -1 : await returnOffsetInBucket(context, stored.log, found.offset);
-  return { ...known, ...found, copiesAgain, lacksRecords: startsOver, retainedOffset, returnOffset };
+  const returnOffset = cutsAtFirstOffset ? -1 : await returnOffsetInBucket(context, stored.log, found.offset);
+  return { ...known, ...found, copiesAgain, cutsAtFirstOffset, retainedOffset, returnOffset };
 }
 
-/**
- * True if a transaction that is open at the cut begins below the source's start. A source that has lost those
- * records may not know the transaction, and then has no marker for it.
- */
-async function hasOpenBelow(log: PartitionLog, cut: number, sourceStart: number): Promise<boolean> {
-  const { firstOffsets } = await openTransactionsAt(log, cut);
-  return firstOffsets.values().some((first) => first < sourceStart);
+/** True if the copy has found a transaction without a marker, and the source has none of its records. */
+function hangsBelow({ topicImage, partition, stored }: PartitionLeader, sourceStart: number): boolean {
+  const hanging = topicImage.mirror?.partitions[partition]?.unmarkedTransactions ?? [];
+  return stillOpen(hanging, stored.log.producers).some(({ lastOffset }) => lastOffset < sourceStart);
 }
 
 async function findSchemaClash(

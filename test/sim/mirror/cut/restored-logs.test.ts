@@ -2,12 +2,8 @@
 import assert from 'node:assert/strict';
 import { planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
-import { deleteRecords } from '../../../../client/admin/repair/record-deletion.ts';
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { resetShareOffsets, shareOffsets } from '../../../../client/share/share-offsets.ts';
-import { ClusterClient } from '../../../support/wire/cluster-client.ts';
-import { fixedRecord } from '../../../support/wire/fixed-records.ts';
-import { restoring } from '../../remote/restore-fixture.ts';
 import { tiered } from '../../remote/tiered-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { commit, offsetOf, untilOffset } from '../groups/group-fixture.ts';
@@ -25,6 +21,7 @@ import {
   untilCopied,
   write,
 } from './cut-steps.ts';
+import { deleteBefore, restore, saveAndRestore } from './start-steps.ts';
 
 const values = ['a', 'b', 'c'];
 const notSaved = { 'remote.log.copy.disable': 'true' };
@@ -44,23 +41,6 @@ async function copy({ source, target }: TwoClusters, configs: Record<string, str
   await write(source, values);
   await createMirror(target, source);
   await untilCopied(target, source);
-}
-
-async function restore(side: MirrorSide): Promise<void> {
-  const ids = [...side.brokers.keys()];
-  side.erase(...ids);
-  await Promise.all(ids.map((id) => side.startWith(id, [restoring])));
-  await side.eventually('the restored cluster leads', () => side.leader() !== undefined);
-}
-
-async function saveAndRestore(side: MirrorSide): Promise<void> {
-  await takeRestorePoint(side.cluster);
-  await restore(side);
-}
-
-async function deleteBefore({ cluster }: MirrorSide, offset: number): Promise<void> {
-  const route = await cluster.retry(() => cluster.route(orders));
-  await deleteRecords(cluster, route, { partition: 0, first: 0, last: offset - 1 });
 }
 
 const untilProblem = (side: MirrorSide, cause: string): Promise<void> =>
@@ -402,32 +382,3 @@ mirrorStory(
   },
   compacting,
 );
-
-for (const [place, later] of [
-  ['at', []],
-  ['after', ['later']],
-] as const)
-  mirrorStory(
-    `a failback that cuts ${place} the start of a restored standby reopens no transaction that the standby has lost`,
-    async (clusters) => {
-      const { source: a, target: b } = clusters;
-      await copy(clusters);
-      await b.admin.set('topic', 'remote.log.copy.disable', 'true');
-      const end = await new ClusterClient(a.cluster).begin('payments', orders, [fixedRecord(null, 'paid')]);
-      await untilCopied(b, a);
-      await saveAndRestore(b);
-      assert.equal(b.log(1).logStartOffset, 4);
-      await write(a, later);
-      await alterMirror(b.cluster, { name: 'other', action: 'resume' });
-      await untilCopied(b, a);
-      await leave(b, 'stop');
-      await end('commit');
-      await write(b, ['new']);
-      await createMirror(a, b);
-      assert.deepEqual(await cut(a, failback), [...values, 'paid']);
-      await untilCopied(a, b);
-      assert.equal(a.leader()!.lastStableOffset, b.leader()!.highWatermark, 'no transaction stays open');
-      await assertEqual(a, b);
-    },
-    targetBucket,
-  );

@@ -1,9 +1,11 @@
 // Finds the transactions whose marker the source partition has lost. A log of Caudal that continues after its newest object, in an unclean
 // election or an older restore, can lack markers. It still tells the outcome to read_committed consumers, so the mirror asks like one.
+// Any source can also delete a marker before it is copied, together with the records of its transaction.
 //
-// The copy has no free offset for a marker. So such a transaction stays open here, and ends in one of two ways:
+// The copy has no free offset for a marker. So such a transaction stays open here, and ends in one of these ways:
 // - The end of the copy writes its marker. The metadata has the outcome, so a failover does not need the source.
 // - The next marker of its producer ends it too. The copy takes that producer's next batch only if both have the same outcome.
+// - A recovery copies the partition again, once the source has deleted the records of the transaction.
 //
 // Kafka calls them hanging transactions (KIP-664). The stored field is `unmarkedTransactions`.
 
@@ -32,12 +34,28 @@ const transactionsMax = 100;
 
 export const outcomeName = (isCommitted: boolean): string => (isCommitted ? 'commit' : 'abort');
 
+function openOf(producers: ProducerState, producerId: number): OpenCopiedTransaction {
+  const { currentTxnFirstOffset: firstOffset, batches } = producers.get(producerId)!;
+  return { producerId, firstOffset, lastOffset: batches.at(-1)?.lastOffset ?? firstOffset };
+}
+
+/** Returns those of the stored transactions that no marker has ended since. */
+export const stillOpen = (
+  stored: readonly HangingTransaction[],
+  producers: ProducerState,
+): OpenCopiedTransaction[] =>
+  stored
+    .filter((one) => producers.get(one.producerId)?.currentTxnFirstOffset === one.firstOffset)
+    .map(({ producerId }) => openOf(producers, producerId));
+
 export class HangingTransactions {
   readonly #producers: () => ProducerState;
   #found: readonly HangingTransaction[];
   /** By producer, the transactions that were open when the source's epoch changed. Only these can have lost their markers. */
   #inherited = new Map<number, OpenCopiedTransaction>();
   #inheritedAt = -1;
+  /** The source's last stable offset when the copy last had all records. */
+  sourceStableOffset: number = Infinity;
 
   /** `producers` returns the present state of the local log. `stored` is from the metadata. */
   constructor(producers: () => ProducerState, stored: readonly HangingTransaction[]) {
@@ -55,10 +73,7 @@ export class HangingTransactions {
 
   #open(): OpenCopiedTransaction[] {
     const producers = this.#producers();
-    return Array.from(producers.transactions.openProducers(), (producerId) => {
-      const { currentTxnFirstOffset: firstOffset, batches } = producers.get(producerId)!;
-      return { producerId, firstOffset, lastOffset: batches.at(-1)?.lastOffset ?? firstOffset };
-    });
+    return Array.from(producers.transactions.openProducers(), (producerId) => openOf(producers, producerId));
   }
 
   /** Call it before the first batch of another epoch of the source, and when the log is loaded. */

@@ -115,13 +115,13 @@ const withCut = (cuts: readonly TopicMirrorRecordCut[], cut: TopicMirrorRecordCu
 /** Stores each cut with a new leader epoch, and clears the failure of its partition. The replicas then cut their logs themselves. */
 function cutRecords(
   order: MirrorOrder,
-  { topic, cuts, incomplete, returnOffsets, sourceLeaderEpochs }: TopicCuts,
+  { topic, cuts, cutAtFirstOffset, returnOffsets, sourceLeaderEpochs }: TopicCuts,
 ): MetadataRecord[] {
   const before = topic.mirror!;
   const partitions = [...before.partitions];
   const epochs = cuts.map(({ index, offset: commonEnd, endOffset }) => {
     const first = startOffsetOf(topic, index);
-    const offset = incomplete.has(index) ? first : commonEnd;
+    const offset = cutAtFirstOffset.has(index) ? first : commonEnd;
     const epoch = topic.partitions[index]!.leaderEpoch + 1;
     const stored = partitions[index]!;
     const all = withCut(stored.cuts, { offset, leaderEpoch: epoch });

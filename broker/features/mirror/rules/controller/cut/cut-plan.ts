@@ -28,10 +28,10 @@ export interface TopicCuts {
   readonly sourceLeaderEpochs: readonly number[];
   /** A new local topic replaces this one, because its source was created again, or has other partitions. */
   readonly isReplaced: boolean;
-  /** A recovery has only the partitions that have failed, or that lack records. */
+  /** A recovery has only the partitions that have failed, and those of `cutAtFirstOffset`. */
   readonly cuts: readonly AlterMirrorResponseCut[];
-  /** The indexes of the partitions that lack records of their source. They are copied again from the first offset. */
-  readonly incomplete: ReadonlySet<number>;
+  /** The indexes of the partitions that lack records of their source, or might keep a transaction open. */
+  readonly cutAtFirstOffset: ReadonlySet<number>;
   /** By index. See `PossibleLoss.returnOffset`; -1 without one. */
   readonly returnOffsets: readonly number[];
 }
@@ -98,13 +98,13 @@ function cutsOf(topic: TopicImage, found: readonly SurveyMirrorResponseCut[], re
   );
   const isReplaced =
     lacksOffsets || (recovers ? isRecreated || topic.mirror!.layout.isLost : hasOtherLayout(topic, found));
-  const incomplete = new Set(found.filter(({ lacksRecords }) => lacksRecords).map(({ index }) => index));
+  const cutAtFirstOffset = new Set(found.filter((one) => one.cutsAtFirstOffset).map(({ index }) => index));
   const cuts = found
     .filter(
       ({ index }) =>
         !recovers ||
         isReplaced ||
-        incomplete.has(index) ||
+        cutAtFirstOffset.has(index) ||
         topic.mirror?.partitions[index]?.failure !== noFailure,
     )
     .map(
@@ -119,7 +119,7 @@ function cutsOf(topic: TopicImage, found: readonly SurveyMirrorResponseCut[], re
         retainedOffset,
       }) => {
         const keptKind =
-          copiesAgain || incomplete.has(index) || (offset <= startOffset && startOffset < endOffset)
+          copiesAgain || cutAtFirstOffset.has(index) || (offset <= startOffset && startOffset < endOffset)
             ? 'copy-again'
             : 'cut';
         const kind = isReplaced ? 'replace' : keptKind;
@@ -143,7 +143,7 @@ function cutsOf(topic: TopicImage, found: readonly SurveyMirrorResponseCut[], re
     sourceLeaderEpochs,
     isReplaced,
     cuts,
-    incomplete,
+    cutAtFirstOffset,
     returnOffsets,
   };
 }
@@ -178,8 +178,10 @@ export function planCuts(order: MirrorOrder, mirror: MirrorImage): CutPlan | Mir
     const takesForeign = isFenced(topic) || (isMeant && request.replacesUnrelated);
     const obstacle = takesForeign ? failed : (foreign ?? failed);
     const isSkipped = foreign !== undefined && !isMeant;
-    if (obstacle === undefined) topics.push(cutsOf(topic, found, recovers));
-    else
+    if (obstacle === undefined) {
+      const planned = cutsOf(topic, found, recovers);
+      if (planned.cuts.length > 0) topics.push(planned);
+    } else
       (isSkipped ? warnings : blockers).push({
         topic: name,
         cause: obstacle.cause,

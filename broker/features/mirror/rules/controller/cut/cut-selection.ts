@@ -24,13 +24,19 @@ export const isFenced = ({ mirror }: TopicImage): boolean => mirror?.phase === '
 const hasFailed = ({ mirror }: TopicOfMirror): boolean =>
   mirror.partitions.some(({ failure }) => failure !== noFailure);
 
+const hasHangingTransaction = ({ mirror }: TopicOfMirror): boolean =>
+  mirror.partitions.some(({ unmarkedTransactions }) => unmarkedTransactions.length > 0);
+
 const selectedIn = (
   image: MetadataImage,
   { name, topics }: AlterMirrorRequest,
 ): ReturnType<typeof selectTopics> =>
   selectTopics(topicsOfMirror(image.topics.visibleByName.values(), name), topics);
 
-/** A topic that lacks records counts too, although its copy goes on. */
+/**
+ * A topic that lacks records counts too, although its copy goes on. One with a hanging transaction counts only
+ * if it is named: its copy is complete, and a promotion ends that transaction too.
+ */
 function failedTopics(
   image: MetadataImage,
   request: AlterMirrorRequest,
@@ -45,7 +51,10 @@ function failedTopics(
   return selection.topics
     .filter(({ mirror }) => mirror.phase === 'copying' || mirror.phase === 'paused')
     .filter(
-      (topic) => hasFailed(topic) || reports.of(topic).some((report) => report?.cause === 'records-missing'),
+      (topic) =>
+        hasFailed(topic) ||
+        (selection.named.has(topic.name) && hasHangingTransaction(topic)) ||
+        reports.of(topic).some((report) => report?.cause === 'records-missing'),
     );
 }
 
