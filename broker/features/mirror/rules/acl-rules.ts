@@ -8,6 +8,7 @@ import {
   resourceTypeCode,
 } from '../../../../common/protocol/acl-codes.ts';
 import { listItems, NameList } from './name-selection.ts';
+import { invalid, type Parsed, valid } from './parsed.ts';
 
 /** Undefined matches each value. */
 export interface AclRule {
@@ -20,43 +21,51 @@ export interface AclRule {
 
 const rulesMax = 50;
 
-/** Accepts Kafka's `TRANSACTIONAL_ID` and our `TransactionalId`. Returns the error message for another text. */
-function codeOf(codes: Readonly<Record<string, number>>, text = '*'): number | undefined | string {
-  if (text === '*' || text === '') return undefined;
+/** Accepts Kafka's `TRANSACTIONAL_ID` and our `TransactionalId`. */
+function codeOf(codes: Readonly<Record<string, number>>, text = '*'): Parsed<number | undefined> {
+  if (text === '*' || text === '') return valid(undefined);
   const wanted = text.replaceAll('_', '').toLowerCase();
   const names = Object.keys(codes);
   const name = names.find((known) => known.toLowerCase() === wanted);
-  return name === undefined ? `${text} is not one of ${names.join(', ')}` : codes[name];
+  return name === undefined ? invalid(`${text} is not one of ${names.join(', ')}`) : valid(codes[name]);
 }
 
-const namesOf = (text = '*'): NameList | undefined | string =>
-  text === '*' || text === '' ? undefined : NameList.parse([text]);
+const namesOf = (text = '*'): Parsed<NameList | undefined> =>
+  text === '*' || text === '' ? valid(undefined) : NameList.parse([text]);
 
-function parseRule(text: string): AclRule | string {
+function parseRule(text: string): Parsed<AclRule> {
   const fields = text.split(';').map((field) => field.trim());
   if (fields.length > 5)
-    return 'a rule has the form resourceType;resourceName;operation;permissionType;principal';
-  const rule = {
-    resourceType: codeOf(resourceTypeCode, fields[0]),
-    resourceName: namesOf(fields[1]),
-    operation: codeOf(operationCode, fields[2]),
-    permissionType: codeOf(permissionCode, fields[3]),
-    principal: namesOf(fields[4]),
-  };
-  return Object.values(rule).find((field) => typeof field === 'string') ?? (rule as AclRule);
+    return invalid('a rule has the form resourceType;resourceName;operation;permissionType;principal');
+  const resourceType = codeOf(resourceTypeCode, fields[0]);
+  if (resourceType.kind === 'invalid') return resourceType;
+  const resourceName = namesOf(fields[1]);
+  if (resourceName.kind === 'invalid') return resourceName;
+  const operation = codeOf(operationCode, fields[2]);
+  if (operation.kind === 'invalid') return operation;
+  const permissionType = codeOf(permissionCode, fields[3]);
+  if (permissionType.kind === 'invalid') return permissionType;
+  const principal = namesOf(fields[4]);
+  if (principal.kind === 'invalid') return principal;
+  return valid({
+    resourceType: resourceType.value,
+    resourceName: resourceName.value,
+    operation: operation.value,
+    permissionType: permissionType.value,
+    principal: principal.value,
+  });
 }
 
-/** Returns the error message if a rule is invalid. */
-export function parseAclRules(text: string): AclRule[] | string {
+export function parseAclRules(text: string): Parsed<AclRule[]> {
   const items = listItems(text);
-  if (items.length > rulesMax) return `at most ${rulesMax} rules are allowed`;
+  if (items.length > rulesMax) return invalid(`at most ${rulesMax} rules are allowed`);
   const rules: AclRule[] = [];
   for (const item of items) {
     const rule = parseRule(item);
-    if (typeof rule === 'string') return rule;
-    rules.push(rule);
+    if (rule.kind === 'invalid') return rule;
+    rules.push(rule.value);
   }
-  return rules;
+  return valid(rules);
 }
 
 /** Returns undefined if a pattern needs too many steps for this ACL. */

@@ -19,6 +19,7 @@ import { iamHostProblem, iamTrustProblem } from './iam-hosts.ts';
 import { mirrorSettingDefinitions } from '../../../core/config/tables/mirror-settings-table.ts';
 import { sourceEndpoint } from './mirror-settings.ts';
 import { listItems, NameList } from './name-selection.ts';
+import { invalid, type Parsed, valid } from './parsed.ts';
 import { sourceFileProblem } from './source-file.ts';
 
 export interface MirrorSettingsLimits {
@@ -55,15 +56,17 @@ function valueProblem(name: string, text: string): string | undefined {
     return `The value of ${name} is longer than ${stringBytesMax} bytes.`;
   const parsed = parseConfigValue(definition, text);
   if ('problem' in parsed) return parsed.problem;
-  let selection: unknown;
+  let selection: Parsed<unknown> = valid(text);
   if (nameLists.includes(name)) selection = NameList.parse(listItems(text));
   if (name.startsWith('acls.')) selection = parseAclRules(text);
   if (
     name === 'topic.properties.exclude' &&
     !text.split(',').every((item) => /^[\w.-]*\*?$/.test(item.trim()))
   )
-    selection = 'each item must be a name such as retention.ms, or the start of names such as segment.*';
-  return typeof selection === 'string' ? `Invalid value for ${name}: ${selection}.` : undefined;
+    selection = invalid(
+      'each item must be a name such as retention.ms, or the start of names such as segment.*',
+    );
+  return selection.kind === 'invalid' ? `Invalid value for ${name}: ${selection.problem}.` : undefined;
 }
 
 function bootstrapProblem(values: ConfigValues): string | undefined {

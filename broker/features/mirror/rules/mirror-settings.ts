@@ -58,12 +58,12 @@ const itemsOf = (values: ConfigValues, name: string): string[] =>
 
 function nameListOf(items: readonly string[]): NameList {
   const list = NameList.parse(items);
-  return typeof list === 'string' ? NameList.empty() : list;
+  return list.kind === 'valid' ? list.value : NameList.empty();
 }
 
 function aclRulesOf(values: ConfigValues, name: string): readonly AclRule[] {
   const rules = parseAclRules(String(valueOf(values, name)));
-  return typeof rules === 'string' ? [] : rules;
+  return rules.kind === 'valid' ? rules.value : [];
 }
 
 /** The state of the source's brokers would be wrong here. */

@@ -4,6 +4,7 @@
 // a budget of steps.
 
 import { TopicPattern } from '../../../core/group/pattern/topic-pattern.ts';
+import { invalid, type Parsed, valid } from './parsed.ts';
 
 /** About a millisecond. A list of 50 patterns such as `.*orders.*` needs less than half of it for a usual name. */
 const stepsPerName = 50_000;
@@ -52,21 +53,20 @@ export class NameList {
     return new NameList([], undefined);
   }
 
-  /** Returns the error message if a pattern is invalid. */
-  static parse(items: readonly string[]): NameList | string {
+  static parse(items: readonly string[]): Parsed<NameList> {
     const patterns = items.filter((item) => !plainName.test(item));
-    if (patterns.length === 0) return new NameList(items, undefined);
+    if (patterns.length === 0) return valid(new NameList(items, undefined));
     const together = TopicPattern.compile(patterns.map((pattern) => `(?:${pattern})`).join('|'));
     if (typeof together === 'string' && /too (long|large)/.test(together))
-      return `the patterns are too complex: ${together}`;
+      return invalid(`the patterns are too complex: ${together}`);
     // An item such as `a)(b` is valid only between the parentheses above.
     for (const pattern of patterns) {
       const alone = TopicPattern.compile(pattern);
       if (typeof alone !== 'string') continue;
       const hint = pattern.startsWith('*') ? '. Write .* for any text' : '';
-      return `${pattern} is no valid regular expression: ${alone}${hint}`;
+      return invalid(`${pattern} is no valid regular expression: ${alone}${hint}`);
     }
-    return typeof together === 'string' ? together : new NameList(items, together);
+    return typeof together === 'string' ? invalid(together) : valid(new NameList(items, together));
   }
 
   /** Returns undefined if the patterns need too many steps for this name. */

@@ -18,6 +18,7 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { controllersIn } from '../../../core/metadata/keyed-records.ts';
 import { sourceEndpoint } from './mirror-settings.ts';
 import { listItems } from './name-selection.ts';
+import { invalid, type Parsed, valid } from './parsed.ts';
 
 /** Checks the settings of the mirror, without reading the file. */
 export function sourceFileProblem(values: ConfigValues): string | undefined {
@@ -51,16 +52,16 @@ const addressesIn = (values: ConfigValues): string[] =>
   });
 
 /** Returns the settings of the connection, or the reason why this mirror cannot use the file. */
-export function settingsOfSourceFile(mirror: ConfigValues, text: string): ConfigValues | string {
+export function settingsOfSourceFile(mirror: ConfigValues, text: string): Parsed<ConfigValues> {
   let values: ConfigValues;
   try {
     values = new Map(clientProperties(text).map(({ name, value }) => [name, value]));
   } catch (error) {
     if (!(error instanceof PropertiesError)) throw error;
-    return 'It is not a valid file of Java properties.';
+    return invalid('It is not a valid file of Java properties.');
   }
   const allowed = addressesIn(values);
   if (!addressesIn(mirror).every((address) => allowed.includes(address)))
-    return 'Its bootstrap.servers must list each address of the mirror.';
-  return new Map([...values].filter(([name]) => isSourceSecuritySetting(name)));
+    return invalid('Its bootstrap.servers must list each address of the mirror.');
+  return valid(new Map([...values].filter(([name]) => isSourceSecuritySetting(name))));
 }

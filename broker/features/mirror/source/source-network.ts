@@ -12,6 +12,7 @@ import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { ConfigValues } from '../../../core/metadata/configs.ts';
 import { iamHostProblem } from '../rules/iam-hosts.ts';
 import { settingsLimitsOf, sourceSecurityProblem } from '../rules/mirror-settings-check.ts';
+import { invalid, type Parsed } from '../rules/parsed.ts';
 import { settingsOfSourceFile } from '../rules/source-file.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { SourceRefusal } from './source-problem.ts';
@@ -25,11 +26,11 @@ export interface ConnectingNode {
 const fileBytesMax = 1 << 20;
 
 /** Returns the settings, or the reason why the file cannot be used. */
-function readSourceFile({ disk }: BrokerPorts, path: string, mirror: ConfigValues): ConfigValues | string {
+function readSourceFile({ disk }: BrokerPorts, path: string, mirror: ConfigValues): Parsed<ConfigValues> {
   try {
     const file = disk.open(path, 'read');
     try {
-      if (file.size() > fileBytesMax) return `It is larger than ${fileBytesMax} bytes.`;
+      if (file.size() > fileBytesMax) return invalid(`It is larger than ${fileBytesMax} bytes.`);
       const bytes = new Uint8Array(file.size());
       return settingsOfSourceFile(mirror, decodeText(bytes.subarray(0, file.readSync(bytes, 0))));
     } finally {
@@ -37,7 +38,7 @@ function readSourceFile({ disk }: BrokerPorts, path: string, mirror: ConfigValue
     }
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
-    return error.code === 'not-found' ? 'It does not exist.' : `It cannot be read (${error.code}).`;
+    return invalid(error.code === 'not-found' ? 'It does not exist.' : `It cannot be read (${error.code}).`);
   }
 }
 
@@ -54,11 +55,11 @@ export function connectionSettings(node: ConnectingNode, mirror: ConfigValues): 
   const folder = config.caudalMirrorSourceDir;
   if (folder === '') throw refusal('The node has no caudal.mirror.source.dir.');
   const settings = readSourceFile(node.ports, `${folder}/${name}`, mirror);
-  if (typeof settings === 'string') throw refusal(settings);
+  if (settings.kind === 'invalid') throw refusal(settings.problem);
   // On Kubernetes, the author of a Mirror chooses the content of the file. So the file may do no more than the settings.
-  const ofFile = sourceSecurityProblem(settings, limits);
+  const ofFile = sourceSecurityProblem(settings.value, limits);
   if (ofFile !== undefined) throw refusal(ofFile);
-  return settings;
+  return settings.value;
 }
 
 /** This function and `connect` of its result reject with SettingsError and SourceRefusal. */

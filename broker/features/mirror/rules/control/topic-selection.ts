@@ -3,6 +3,7 @@
 
 import { TopicPattern } from '../../../../core/group/pattern/topic-pattern.ts';
 import { topicNameProblem } from '../../../../core/metadata/topic-name.ts';
+import { invalid, type Parsed, valid } from '../parsed.ts';
 import type { TopicOfMirror } from './mirror-reports.ts';
 
 /** All patterns of a request together may hold the event loop for about a second. */
@@ -33,8 +34,8 @@ export function selectTopics(all: readonly TopicOfMirror[], items: readonly stri
   const budget = { left: stepsMax };
   for (const text of patterns) {
     const pattern = compiledPattern(text);
-    if (typeof pattern === 'string') return { kind: 'invalid', problem: pattern };
-    const matching = all.filter(({ name }) => pattern.matches(name, budget) === true);
+    if (pattern.kind === 'invalid') return pattern;
+    const matching = all.filter(({ name }) => pattern.value.matches(name, budget) === true);
     if (budget.left < 0) return { kind: 'invalid', problem: patternProblem(text, 'it takes too long') };
     if (matching.length === 0)
       return { kind: 'unmatched', problem: `No topic of the mirror matches ${quoted(text)}.` };
@@ -43,10 +44,9 @@ export function selectTopics(all: readonly TopicOfMirror[], items: readonly stri
   return { kind: 'selected', topics: all.filter(({ name }) => selected.has(name)), named };
 }
 
-/** Returns the error message if the pattern is invalid. */
-export function compiledPattern(text: string): TopicPattern | string {
+export function compiledPattern(text: string): Parsed<TopicPattern> {
   const pattern = TopicPattern.compile(text);
-  return typeof pattern === 'string' ? patternProblem(text, pattern) : pattern;
+  return typeof pattern === 'string' ? invalid(patternProblem(text, pattern)) : valid(pattern);
 }
 
 const quoted = (text: string): string => JSON.stringify(text.slice(0, 200));

@@ -174,7 +174,7 @@ function startRefusal({ image }: MirrorOrder, mirror: MirrorImage, name: string)
 
 function patternRefusal(item: string): MirrorDecision | undefined {
   const pattern = compiledPattern(item);
-  if (typeof pattern === 'string') return refused('INVALID_REQUEST', pattern);
+  if (pattern.kind === 'invalid') return refused('INVALID_REQUEST', pattern.problem);
   // The pattern must come out of a list unchanged: it has no comma that splits it, and does not swallow the next item.
   const isOneItem = listItems(`${item},next`)[0] === item;
   return isOneItem
