@@ -144,10 +144,7 @@ export class MirroredPartition {
   /** A transaction whose outcome the metadata has does not count, because the end of the copy writes its marker. */
   #openTransactions(): number {
     const { producers } = this.copy.leader.stored.log;
-    // A batch that is not stable at the source may belong to the next transaction of that producer.
-    const decided = stillOpen(this.#state?.unmarkedTransactions ?? [], producers).filter(
-      ({ lastOffset }) => lastOffset < this.copy.hanging.sourceStableOffset,
-    );
+    const decided = stillOpen(this.#state?.unmarkedTransactions ?? [], producers);
     return [...producers.transactions.openProducers()].length - decided.length;
   }
 

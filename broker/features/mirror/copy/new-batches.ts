@@ -128,13 +128,19 @@ export class NewBatches {
     if (epoch !== (history.lastEpoch ?? -1)) hanging.onNewEpoch(writer.end);
     // The size of the batches before the first one that needs a question. That one is not appended now, and comes again with the next
     // fetch.
-    const clear = this.#mayLackMarkers(link) ? hanging.clearBytes(batches, origin) : batches.length;
+    const beforeQuestion = this.#mayLackMarkers(link) ? hanging.clearBytes(batches, origin) : batches.length;
+    const clear = Math.min(beforeQuestion, hanging.bytesBeforeOldOutcome(batches, origin));
     const isTaken = clear === 0 || (await intake.take(batches.subarray(0, clear), origin));
     if (writer.end > baseOffset) {
       history.onBatch(epoch, baseOffset);
       copy.problems.onProgress();
     }
     if (!isTaken || clear === batches.length) return isTaken;
+    if (clear < beforeQuestion) {
+      hanging.forgetOutcome(batches.subarray(clear));
+      copy.pause('The copy waits until the controller has forgotten the outcome of a deleted transaction.');
+      return false;
+    }
     copy.runAside(async () => {
       if (!(await this.#admit(link, batches.subarray(clear), origin.lastStableOffset)))
         copy.pause(`The copy waits until the source's transactions have ended up to offset ${writer.end}.`);
@@ -145,7 +151,6 @@ export class NewBatches {
   /** The copy has all records of an answer with this last stable offset. */
   onCaughtUp(link: ReachedSource, lastStableOffset: number): void {
     const { hanging, sourceStart: startOffset } = this.#copy;
-    hanging.sourceStableOffset = lastStableOffset;
     const ended = hanging
       .unknown({ startOffset, lastStableOffset })
       .filter(({ lastOffset }) => lastOffset < startOffset || this.#mayLackMarkers(link));

@@ -145,7 +145,7 @@ export class PartitionCopy {
     this.history = new SourceHistory(stored, sourceEpochOf(context.image(), stored?.firstLeaderEpoch ?? 0));
     this.hanging = new HangingTransactions(
       () => leader.stored.log.producers,
-      stored?.unmarkedTransactions ?? [],
+      () => leader.topicImage.mirror?.partitions[leader.partition]?.unmarkedTransactions ?? [],
     );
     this.#newBatches = new NewBatches(context, this);
   }

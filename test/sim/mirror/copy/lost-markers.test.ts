@@ -78,3 +78,62 @@ copyStory(
     assert.deepEqual(await servedBy(story), ['0', '1']);
   },
 );
+
+const untilStored = (story: CopyStory): Promise<void> =>
+  story.target.eventually(
+    'the metadata has the outcome',
+    () => story.state.partitions[0]!.unmarkedTransactions.length === 1,
+  );
+
+async function servedAfterFailover(story: CopyStory): Promise<unknown[]> {
+  story.clusters.cutLink();
+  await story.steer('stop');
+  await story.target.eventually('the topic is stopped', () => story.state.phase === 'stopped');
+  return servedBy(story);
+}
+
+for (const waitMs of [0, 20_000])
+  copyStory(
+    `the commit of a deleted transaction does not pass to the next one in a failover after ${waitMs} ms`,
+    async (story) => {
+      const partition = await copyWithoutMarker(story, 'commit');
+      await untilStored(story);
+      partition.start = 1;
+      partition.add(recordAt(2, 1));
+      await story.untilEnd(3);
+      await story.sleep(waitMs);
+      assert.deepEqual(await servedAfterFailover(story), ['1']);
+    },
+  );
+
+copyStory(
+  'the abort of a deleted transaction does not pass to the next one without a marker',
+  async (story) => {
+    const partition = await copyWithoutMarker(story, 'abort');
+    await untilStored(story);
+    partition.start = 1;
+    partition.add(recordAt(2, 1), batchAt(3, 1, { leaderEpoch: 2 }));
+    partition.lastStableOffset = 4;
+    await story.untilEnd(4);
+    await untilStored(story);
+    assert.deepEqual(await servedAfterFailover(story), ['1', '2', '3']);
+  },
+);
+
+copyStory(
+  'an open transaction after a deleted one without a marker does not count as committed',
+  async (story) => {
+    const partition = new ScriptedPartition(story.clusters.watchLink());
+    await story.source.create(orders, 1);
+    partition.add(recordAt(0, 0));
+    partition.lastStableOffset = 0;
+    await story.create();
+    await story.untilEnd(1);
+    partition.start = 1;
+    partition.add(batchAt(1), recordAt(2, 0));
+    partition.lastStableOffset = 2;
+    await story.untilEnd(3);
+    await story.sleep(20_000);
+    assert.deepEqual(await servedAfterFailover(story), ['1']);
+  },
+);

@@ -4,6 +4,7 @@ import { planCuts } from '../../../../client/admin/cuts/mirror-cuts.ts';
 import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
 import { ClusterClient } from '../../../support/wire/cluster-client.ts';
 import { fixedRecord } from '../../../support/wire/fixed-records.ts';
+import { keptOn } from '../../removal/kept-values.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import type { MirrorSide } from '../mirror-side.ts';
 import { mirrorStory, type TwoClusters } from '../two-clusters.ts';
@@ -82,6 +83,7 @@ for (const age of ['unexpired', 'expired'])
         await createMirror(a, b);
         assert.deepEqual(await cut(a, failback), age === 'expired' ? [] : ['paid']);
         await assertServed(a, b, [...later, 'committed']);
+        assert.match((await keptOn(a, 1)).join(), /^mirror-cut: paid(,later)?$/);
       },
       { target: { hasBucket: true } },
     );
@@ -163,9 +165,10 @@ for (const policy of ['delete', 'compact,delete'])
       await loseMarker(clusters, policy);
       assert.deepEqual((await planCuts(target.cluster, recovery)).topics, [], 'the topic must be named');
       assert.deepEqual(await cut(target, { ...recovery, topics: [orders] }), []);
+      await target.eventually('the cut is stored', () => stateOf(target)!.partitions[0]!.cuts.length === 1);
+      assert.equal(hangingIn(target), 0, 'no outcome outlasts the cut of its records');
       await world.sleep(1_000);
       await assertServed(target, source, ['committed']);
-      await target.eventually('the mirror forgets the transaction', () => hangingIn(target) === 0);
       assert.equal(stateOf(target)!.partitions[0]!.lostOffsets, 1);
     },
   );
@@ -188,5 +191,20 @@ mirrorStory(
       (await target.raw.served(1)).map(([, value]) => value),
       ['committed', 'two'],
     );
+  },
+);
+
+mirrorStory(
+  'a recovery ends a transaction without a marker in a log that has no records left',
+  async (clusters) => {
+    const { source, target, world } = clusters;
+    await loseMarker(clusters, 'delete');
+    const end = source.leader()!.highWatermark;
+    await deleteBefore(source, end);
+    await target.eventually('the copy is empty', () => target.log(1).logStartOffset === end);
+    assert.deepEqual(await cut(target, { ...recovery, topics: [orders] }), []);
+    await world.sleep(1_000);
+    await write(source, ['later']);
+    await assertServed(target, source, ['later']);
   },
 );

@@ -7,6 +7,9 @@
 // - The next marker of its producer ends it too. The copy takes that producer's next batch only if both have the same outcome.
 // - A recovery copies the partition again, once the source has deleted the records of the transaction.
 //
+// Deleted records need no outcome, so any batch may follow them. But the log joins that batch to the open
+// transaction. So the metadata must first forget the outcome, or a failover would apply it to the batch.
+//
 // Kafka calls them hanging transactions (KIP-664). The stored field is `unmarkedTransactions`.
 
 import type { TopicMirrorRecordUnmarkedTransaction } from '../../../../../common/protocol/generated/record/topic-mirror-record.ts';
@@ -50,17 +53,17 @@ export const stillOpen = (
 
 export class HangingTransactions {
   readonly #producers: () => ProducerState;
+  readonly #stored: () => readonly HangingTransaction[];
   #found: readonly HangingTransaction[];
   /** By producer, the transactions that were open when the source's epoch changed. Only these can have lost their markers. */
   #inherited = new Map<number, OpenCopiedTransaction>();
   #inheritedAt = -1;
-  /** The source's last stable offset when the copy last had all records. */
-  sourceStableOffset: number = Infinity;
 
-  /** `producers` returns the present state of the local log. `stored` is from the metadata. */
-  constructor(producers: () => ProducerState, stored: readonly HangingTransaction[]) {
+  /** `producers` returns the present state of the local log, and `stored` that of the metadata. */
+  constructor(producers: () => ProducerState, stored: () => readonly HangingTransaction[]) {
     this.#producers = producers;
-    this.#found = stored;
+    this.#stored = stored;
+    this.#found = stored();
   }
 
   /** The transactions without a marker that are still open in the copy. */
@@ -82,6 +85,28 @@ export class HangingTransactions {
     if (logEnd === this.#inheritedAt) return;
     this.#inheritedAt = logEnd;
     this.#inherited = new Map(this.#open().map((open) => [open.producerId, open]));
+  }
+
+  /** Returns the size of the batches before the first one that would get the outcome of deleted records. */
+  bytesBeforeOldOutcome(batches: Uint8Array, { startOffset }: StableOffsets): number {
+    const stored = this.#stored();
+    if (stored.length === 0 && this.#found.length === 0) return batches.length;
+    const producerIds = new Set(
+      stillOpen([...stored, ...this.#found], this.#producers())
+        .filter(({ lastOffset }) => lastOffset < startOffset)
+        .map(({ producerId }) => producerId),
+    );
+    for (let at = 0; at < batches.length; at += batchBytes(batches, at))
+      if (producerIds.has(batchProducerId(batches, at))) return at;
+    return batches.length;
+  }
+
+  /** Call it each time that `bytesBeforeOldOutcome` stops at this batch. The next report tells the controller. */
+  forgetOutcome(batch: Uint8Array): void {
+    const producerId = batchProducerId(batch, 0);
+    // A report with the outcome may be on its way. The metadata would then get it after the append.
+    if (!stillOpen(this.#stored(), this.#producers()).some((one) => one.producerId === producerId)) return;
+    this.#found = this.#found.filter((one) => one.producerId !== producerId);
   }
 
   /**
@@ -127,8 +152,9 @@ export class HangingTransactions {
     if (firstOpen === undefined || firstOpen >= lastStableOffset) return [];
     const known = new Set(this.found.map(({ producerId }) => producerId));
     // The source's last stable offset is never below its start, so it says nothing about a transaction that begins there.
+    // The last batch counts, because it may belong to the producer's next transaction, which is still open.
     const hasEnded = (open: OpenCopiedTransaction): boolean =>
-      Math.max(open.firstOffset, startOffset) < lastStableOffset;
+      Math.max(open.lastOffset, startOffset) < lastStableOffset;
     return this.#open()
       .filter((open) => hasEnded(open) && !known.has(open.producerId))
       .slice(0, transactionsMax - known.size);

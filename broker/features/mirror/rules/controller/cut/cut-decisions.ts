@@ -133,6 +133,7 @@ function cutRecords(
       // A person has agreed to the start of the source's log in this epoch.
       checkedLeaderEpoch: sourceLeaderEpochs[index] ?? -1,
       sourceEpochs: stored.sourceEpochs.filter(({ startOffset }) => startOffset < offset),
+      unmarkedTransactions: stored.unmarkedTransactions.filter(({ firstOffset }) => firstOffset < offset),
       lostEndOffset: Math.min(stored.lostEndOffset, offset),
     };
     const returnOffset = returnOffsets[index]!;
