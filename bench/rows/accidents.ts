@@ -5,7 +5,8 @@ import { type Accident, bystanderLoad, LimitedCluster } from '../../test/support
 import { loginStorm } from '../../test/support/accidents/connections.ts';
 import { frozenReaders } from '../../test/support/accidents/frozen-readers.ts';
 import { leakedGroups } from '../../test/support/accidents/leaked-groups.ts';
-import type { Experiment } from '../experiment.ts';
+import type { Experiment, Measure } from '../experiment.ts';
+import { ownTarget } from '../fleet/fleet-experiment.ts';
 
 const quietMs = 10_000;
 
@@ -16,6 +17,7 @@ interface Case {
   readonly count: number;
   /** `state`: the brokers store what it leaves. `connections`: they stay open for 10 s more. */
   readonly leaves: 'state' | 'connections' | 'nothing';
+  readonly served?: Pick<Measure, 'target' | 'limit'>;
 }
 
 const cases: readonly Case[] = [
@@ -27,6 +29,11 @@ const cases: readonly Case[] = [
     accident: loginStorm,
     count: 3_000,
     leaves: 'nothing',
+    served: {
+      target: ownTarget({ absoluteAtLeast: 3_000 }),
+      limit:
+        'The load, which shares two cores with the brokers. Each of its six processes computes the first TLS message of 500 connections before it reads any response. That takes about 10 s of CPU in all, and a broker closes a login [10 s after it has left the queue](../reference/limits.md#limits-of-logins). This was traced in separate runs on busier cores. There, all logins got in when those messages were computed in advance.',
+    },
   },
 ];
 
@@ -68,6 +75,7 @@ async function figuresOf(
   const epochs = await epochSum(cluster);
   let beganAt = Date.now();
   const outcome = await accident(cluster, Math.ceil(count * share), () => (beganAt = Date.now()));
+  for (const line of outcome.failures ?? []) console.error(line);
   if (leaves === 'connections') await sleep(quietMs * share);
   const P99 = await p99Since(cluster, beganAt);
   const endedAt = Date.now();
@@ -99,6 +107,7 @@ export const accidents: readonly Experiment[] = cases.map((one, index) => ({
     unit,
     metric,
     oursOnly: true,
+    ...(name === 'Served' && one.served),
   })),
   run: async ({ ours }, { share }) => {
     if (!ours) return { figures: {} };

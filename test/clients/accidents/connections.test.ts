@@ -16,7 +16,7 @@ test('all logins of a storm get in, and during a leak so do a new client and a r
   context.after(() => cluster.remove());
   const storm = await loginStorm(cluster, 60);
   await storm.end();
-  assert.equal(storm.served, 60);
+  assert.deepEqual([storm.served, storm.failures], [60, []]);
 
   const leak = await leakedConnections(cluster, 3 * openFiles);
   context.after(() => leak.end());

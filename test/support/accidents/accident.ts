@@ -23,6 +23,8 @@ export type Accident = (cluster: LimitedCluster, count: number, onBegin?: () => 
 export interface Outcome {
   /** The attempts that the brokers have served. */
   readonly served: number;
+  /** Why the others have failed: one line for each reason. */
+  readonly failures?: readonly string[];
   end(): void | Promise<void>;
 }
 

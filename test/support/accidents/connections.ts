@@ -5,7 +5,10 @@ import { type Accident, type LimitedCluster, scramUser } from './accident.ts';
 import { type Attempt, Connector, type Tally } from './connector.ts';
 import { LoginProcess } from './login-process.ts';
 
-/** A login costs its client about 4 ms. One process with thousands would miss the brokers' timeout of 10 s. */
+/**
+ * A process begins all its TLS handshakes in one turn, for about 3.5 ms of CPU each, and reads nothing
+ * meanwhile. On busy cores, even this many can miss the brokers' timeout of 10 s.
+ */
 const loginsPerProcess = 500;
 
 /** The attempts are spread evenly over the brokers. */
@@ -19,9 +22,17 @@ function* inParts(attempts: readonly Attempt[], size: number): Generator<Attempt
   for (let start = 0; start < attempts.length; start += size) yield attempts.slice(start, start + size);
 }
 
+function failuresOf(tallies: readonly Tally[]): string[] {
+  const all = tallies.flatMap(({ failures }) => failures);
+  return [...Map.groupBy(all, ({ reason }) => reason)].map(([reason, alike]) => {
+    const times = alike.map(({ afterMs }) => Math.round(afterMs));
+    return `${alike.length} failed after ${Math.min(...times)} to ${Math.max(...times)} ms: ${reason}`;
+  });
+}
+
 function servedOf(tallies: readonly Tally[]): number {
   const served = tallies.reduce((sum, tally) => sum + tally.served, 0);
-  if (served === 0) throw new Error(`no connection was served: ${tallies[0]?.firstFailure}`);
+  if (served === 0) throw new Error(`no connection was served: ${failuresOf(tallies).join('; ')}`);
   return served;
 }
 
@@ -44,7 +55,7 @@ export const loginStorm: Accident = async (cluster, count, onBegin) => {
     await Promise.all(processes.map(({ ready }) => ready));
     onBegin?.();
     const tallies = await Promise.all(processes.map((one, index) => one.logIn(parts[index]!)));
-    return { served: servedOf(tallies), end };
+    return { served: servedOf(tallies), failures: failuresOf(tallies), end };
   } catch (error) {
     await end();
     throw error;

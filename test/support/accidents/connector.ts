@@ -14,13 +14,18 @@ export interface Attempt {
   readonly clientId: string;
 }
 
+export interface FailedAttempt {
+  readonly reason: string;
+  readonly afterMs: number;
+}
+
 export interface Tally {
   served: number;
-  firstFailure?: string;
+  readonly failures: FailedAttempt[];
 }
 
 export class Connector {
-  readonly tally: Tally = { served: 0 };
+  readonly tally: Tally = { served: 0, failures: [] };
   readonly #ports: Ports;
   readonly #open: Connection[] = [];
 
@@ -50,6 +55,7 @@ export class Connector {
 
   async #connect({ port, clientId }: Attempt): Promise<void> {
     const options = { clientId, connectTimeoutMs: patienceMs, requestTimeoutMs: patienceMs };
+    const beganAt = performance.now();
     try {
       const connection = await Connection.open(this.#ports, { host: '127.0.0.1', port }, options);
       this.#open.push(connection);
@@ -57,7 +63,7 @@ export class Connector {
       this.tally.served++;
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
-      this.tally.firstFailure ??= error.message;
+      this.tally.failures.push({ reason: error.message, afterMs: performance.now() - beganAt });
     }
   }
 
