@@ -100,6 +100,13 @@ export class NewBatches {
     return link.isCaudal() && !this.#copy.topic.config.cleanupPolicy.includes('compact');
   }
 
+  #awaitsStart(link: ReachedSource, batches: Uint8Array, origin: RecordOrigin): boolean {
+    const { writer, leader, hanging } = this.#copy;
+    // After lost offsets, the intake reports the loss first, and then waits for the start itself.
+    if (origin.startOffset > writer.end || !this.#mayLackMarkers(link)) return false;
+    return hanging.awaitsStart(batches, origin, leader.stored.log.logStartOffset);
+  }
+
   /** Appends what the log lacks of the batches. Returns false if not all of that was taken. */
   async take(link: ReachedSource, batches: Uint8Array, origin: RecordOrigin): Promise<boolean> {
     const { writer, leader } = this.#copy;
@@ -126,6 +133,12 @@ export class NewBatches {
     const epoch = origin.isConverted ? -1 : batchLeaderEpoch(batches, 0);
     const baseOffset = batchBaseOffset(batches, 0);
     if (epoch !== (history.lastEpoch ?? -1)) hanging.onNewEpoch(writer.end);
+    if (this.#awaitsStart(link, batches, origin)) {
+      copy.pause(
+        writer.startProblem?.message ?? 'The copy waits until its start has passed a deleted transaction.',
+      );
+      return false;
+    }
     // The size of the batches before the first one that needs a question. That one is not appended now, and comes again with the next
     // fetch.
     const beforeQuestion = this.#mayLackMarkers(link) ? hanging.clearBytes(batches, origin) : batches.length;

@@ -7,6 +7,7 @@ import { describeMirror } from '../../../../client/admin/mirrors.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { attribute, placeBatch } from '../../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
+import { tiered } from '../../remote/tiered-fixture.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
 import { type CopyStory, copyStory } from './copy-story.ts';
 import { batchAt, ScriptedPartition } from './scripted-partition.ts';
@@ -18,6 +19,12 @@ const producer = { producerId: 7, producerEpoch: 0 };
 const recordAt = (offset: number, leaderEpoch: number): Uint8Array =>
   batchAt(offset, 1, { ...producer, baseSequence: offset, attributes: attribute.transactional, leaderEpoch });
 
+function markerAt(offset: number, kind: Outcome): Uint8Array {
+  const marker = encodeMarker({ ...producer, kind, coordinatorEpoch: 0 }, 1_000, crc32c);
+  placeBatch(marker, 0, offset, 1);
+  return marker;
+}
+
 /** The transaction at offset 0 has no marker. In the next epoch, its producer runs another one with the outcome `next`, or a plain record follows. */
 async function copyWithoutMarker(
   story: CopyStory,
@@ -28,11 +35,7 @@ async function copyWithoutMarker(
   await story.source.create(orders, 1);
   partition.add(recordAt(0, 0));
   if (next === undefined) partition.add(batchAt(1, 1, { leaderEpoch: 1 }));
-  else {
-    const marker = encodeMarker({ ...producer, kind: next, coordinatorEpoch: 0 }, 1_000, crc32c);
-    placeBatch(marker, 0, 2, 1);
-    partition.add(recordAt(1, 1), marker);
-  }
+  else partition.add(recordAt(1, 1), markerAt(2, next));
   partition.lastStableOffset = partition.highWatermark;
   for (const [firstOffset, outcome] of [first, next].entries())
     if (outcome === 'abort') partition.aborted.push({ producerId: 7, firstOffset });
@@ -137,3 +140,51 @@ copyStory(
     assert.deepEqual(await servedAfterFailover(story), ['1']);
   },
 );
+
+copyStory(
+  'a failover within the next committed transaction keeps the one without a marker',
+  async (story) => {
+    const partition = await copyWithoutMarker(story, 'commit');
+    await untilStored(story);
+    partition.add(recordAt(2, 1));
+    // Its second record and its marker never arrive.
+    partition.highWatermark = 5;
+    partition.lastStableOffset = 5;
+    await story.untilEnd(3);
+    assert.deepEqual(await servedAfterFailover(story), ['0', '1', '2']);
+  },
+);
+
+for (const outcome of ['stored', 'unknown'])
+  copyStory(
+    `the next marker does not commit deleted records while the bucket delays the start, if their abort is ${outcome}`,
+    async (story) => {
+      const { target } = story;
+      const partition = new ScriptedPartition(story.clusters.watchLink());
+      await story.source.create(orders, 1, { ...tiered, 'retention.ms': '-1' });
+      partition.add(batchAt(0));
+      await story.create();
+      await target.eventually('only the bucket has offset 0', () => target.log(1).localStartOffset === 1);
+      partition.add(recordAt(1, 0));
+      partition.aborted.push({ producerId: 7, firstOffset: 1 });
+      partition.lastStableOffset = outcome === 'stored' ? 2 : 1;
+      await (outcome === 'stored' ? untilStored(story) : story.untilEnd(2));
+
+      target.bucket!.refusal = 'unavailable';
+      partition.start = 2;
+      partition.add(recordAt(2, 1), markerAt(3, 'commit'));
+      partition.lastStableOffset = 4;
+      await story.sleep(60_000);
+      assert.equal(target.log(1).logStartOffset, 0);
+      assert.equal(target.leader()!.lastStableOffset, 1, 'no consumer gets the aborted record');
+      assert.match((await story.report()).message, /The bucket must keep/);
+
+      target.bucket!.refusal = undefined;
+      await story.untilEnd(4);
+      assert.deepEqual(await servedBy(story), ['2']);
+    },
+    {
+      source: { hasBucket: true },
+      target: { hasBucket: true, settings: ['log.retention.check.interval.ms=1000'] },
+    },
+  );

@@ -87,6 +87,16 @@ export class HangingTransactions {
     this.#inherited = new Map(this.#open().map((open) => [open.producerId, open]));
   }
 
+  /** True if a batch could give its outcome to records that the source has deleted, and this log still serves. */
+  awaitsStart(batches: Uint8Array, { startOffset }: StableOffsets, logStartOffset: number): boolean {
+    for (let at = 0; this.#inherited.size > 0 && at < batches.length; at += batchBytes(batches, at)) {
+      const open = this.#inherited.get(batchProducerId(batches, at));
+      if (open !== undefined && logStartOffset <= open.lastOffset && open.lastOffset < startOffset)
+        return true;
+    }
+    return false;
+  }
+
   /** Returns the size of the batches before the first one that would get the outcome of deleted records. */
   bytesBeforeOldOutcome(batches: Uint8Array, { startOffset }: StableOffsets): number {
     const stored = this.#stored();
