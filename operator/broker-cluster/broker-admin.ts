@@ -52,6 +52,8 @@ export interface Setting {
   readonly value: string | null;
   /** Dynamic value for this broker. The operator writes to this layer. */
   readonly altered: string | undefined;
+  /** Set if that layer has a value that the broker hides, and that can be removed. */
+  readonly isAlteredHidden?: true;
   /** Dynamic default for all brokers. The operator never changes it. */
   readonly alteredForAll: string | undefined;
   /** Static value from the start of the broker. */

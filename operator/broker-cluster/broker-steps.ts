@@ -39,12 +39,13 @@ const otherSettings: ReadonlySet<string> = new Set([
   'broker.absence',
 ]);
 
-export function settingsOfBroker({ settings }: BrokerFacts, desired: Desired): SettingsPlan | undefined {
+export function settingsOfBroker({ settings, pod }: BrokerFacts, desired: Desired): SettingsPlan | undefined {
   return settings === undefined
     ? undefined
     : settingsPlan(
         desired.settings,
         settings.filter(({ name }) => !otherSettings.has(name) && !isSecuritySetting(name)),
+        annotationOf(pod, names.settingsAnnotation) === desired.settingsMark,
       );
 }
 

@@ -41,7 +41,7 @@ import type {
   TlsIdentity,
   VolumeSpace,
 } from '../broker-cluster/broker-admin.ts';
-import { settingLayers } from '../broker-cluster/settings/setting-layers.ts';
+import { isAlteredHidden, settingLayers } from '../broker-cluster/settings/setting-layers.ts';
 import { BrokersUnavailableError } from '../runtime/brokers.ts';
 import type { ObjectCache } from '../runtime/object-cache.ts';
 import { askAt, type AskOptions, healthAt } from './admin-http.ts';
@@ -85,6 +85,7 @@ const settingOf = ({
   readOnly: readOnly || isSensitive,
   value,
   ...settingLayers(name, synonyms),
+  ...(!readOnly && isAlteredHidden(name, synonyms) && { isAlteredHidden: true }),
 });
 
 const urlOf = ({ host, adminPort: port, usesTls }: BrokerAddress): string =>

@@ -42,8 +42,15 @@ function defaultOverride(setting: Setting): string | undefined {
     : undefined;
 }
 
-/** Plans the changes of a broker. `wanted` contains all settings from the spec, static and dynamic. */
-export function settingsPlan(wanted: BrokerSettings, present: readonly Setting[]): SettingsPlan {
+/**
+ * Plans the changes of a broker. `wanted` contains all settings from the spec, static and dynamic.
+ * `isMarked`: its pod has their fingerprint, so it has started with the hidden values among them.
+ */
+export function settingsPlan(
+  wanted: BrokerSettings,
+  present: readonly Setting[],
+  isMarked = false,
+): SettingsPlan {
   const set = new Map<string, string>();
   const remove: string[] = [];
   const restart: string[] = [];
@@ -56,6 +63,8 @@ export function settingsPlan(wanted: BrokerSettings, present: readonly Setting[]
           ? started !== undefined && !same(type, started, fallback ?? '')
           : !same(type, value, specValue);
       if (stale) restart.push(name);
+      // Operators up to release 0.3.0 set passwords at runtime. Such a value would override the spec for good.
+      if (setting.isAlteredHidden && specValue !== undefined && isMarked) remove.push(name);
     } else if (name === 'default.replication.factor' && specValue !== undefined) {
       // It is read-only up to release 0.3.0. After a rollback, a dynamic value would override the spec for good.
       if (!same(type, started ?? fallback, specValue)) restart.push(name);

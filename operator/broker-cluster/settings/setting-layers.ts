@@ -33,6 +33,9 @@ function inMilliseconds({ name, value }: Synonym): string | null {
   return String(number < 0 ? -1 : number * unit);
 }
 
+export const isAlteredHidden = (name: string, synonyms: readonly Synonym[]): boolean =>
+  synonyms.some((one) => one.name === name && one.source === source.broker && one.value === null);
+
 export function settingLayers(name: string, synonyms: readonly Synonym[]): SettingLayers {
   const at = (place: number): string | undefined =>
     synonyms.find((synonym) => synonym.name === name && synonym.source === place)?.value ?? undefined;

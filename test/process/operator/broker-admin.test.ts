@@ -137,6 +137,19 @@ for (const { what, name, value, restarts } of [
   });
 }
 
+test('a dynamic password is removed once the broker has started with that of the spec', async () => {
+  const name = 'ssl.key.password';
+  await admin.alter(address, 1, { set: new Map([[name, 'old']]), remove: [] });
+  const wanted = new Map([[name, 'new']]);
+  const present = [await settingOf(name)];
+  assert.equal(settingsPlan(wanted, present, false).change, undefined);
+  assert.equal(settingsPlan(new Map(), present, true).change, undefined);
+  const { change } = settingsPlan(wanted, present, true);
+  assert.deepEqual(change, { set: new Map(), remove: [name] });
+  await admin.alter(address, 1, change);
+  assert.equal(settingsPlan(wanted, [await settingOf(name)], true).change, undefined);
+});
+
 test('a rejected change has the message of the broker and changes nothing', async () => {
   const set = new Map([
     ['log.segment.bytes', 'many'],
