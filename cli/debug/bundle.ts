@@ -54,7 +54,7 @@ export async function bundleCommand(options: DebugBundleOptions): Promise<void> 
   if ((options.namespace ?? options.log ?? options.unit) === undefined)
     printMessage('the archive has no logs; add them with --log, --unit or --namespace');
 
-  const archive = archiveOf(name, parts.files({ version, time }), time.getTime());
+  const archive = await archiveOf(name, parts.files({ version, time }), time);
   if (file === '-') return void process.stdout.write(archive);
   await writeFile(file, archive, { flag: 'wx', mode: 0o600 });
   process.stdout.write(
