@@ -88,6 +88,23 @@ test('releases the memory of an unsent response once when the connection breaks'
   assert.deepEqual([sent, endpoint.writers.usedCount], [1, 0]);
 });
 
+test('keeps the memory of an unsent response when the write before it ends', async () => {
+  const { endpoint, stream, started } = setUp();
+  const writeEnds: (() => void)[] = [];
+  stream.write = (_buffers, done) => void writeEnds.push(done);
+  let sent = 0;
+  stream.deliver(metadata(1));
+  await endpoint.turn();
+  stream.deliver(fetch(2));
+  started[0]!.context.afterSend(() => sent++);
+  started[0]!.answer();
+  await endpoint.turn();
+  writeEnds[0]!();
+  assert.equal(sent, 0);
+  writeEnds[1]!();
+  assert.equal(sent, 1);
+});
+
 test('closes an idle connection, but not one with a pending fetch', async () => {
   const idle = setUp({ idleMs: 5000 });
   const waiting = idle.endpoint.connect();

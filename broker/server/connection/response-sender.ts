@@ -34,7 +34,7 @@ export class ResponseSender {
   /** Encoded bytes that the account does not know yet. */
   #uncountedBytes = 0;
   /** Requests in the writer that have `afterSend` callbacks. */
-  #awaitingSend: InFlightRequest[] = [];
+  readonly #awaitingSend: InFlightRequest[] = [];
   /** The request whose response is encoded in slices. */
   #large: InFlightRequest | undefined;
   /** Set if the latest response gives way to other connections. */
@@ -115,7 +115,8 @@ export class ResponseSender {
   flush(): void {
     const writer = this.#writer;
     if (writer === undefined || this.isEncoding) return;
-    const requests = this.#awaitingSend;
+    // A copy, also of an empty list: the end of this write must not finish later requests.
+    const requests = this.#awaitingSend.splice(0);
     const earlier = this.#parts;
     const isUsual = earlier.length === 0 && !writer.hasRanges;
     const bytes = this.#uncountedBytes + this.#partsBytes + writer.length;
@@ -149,7 +150,7 @@ export class ResponseSender {
   close(): void {
     this.#large?.abandon();
     const writer = this.#writer;
-    const requests = this.#awaitingSend;
+    const requests = this.#awaitingSend.splice(0);
     this.#reset();
     if (writer !== undefined) {
       writer.takeWithRanges();
@@ -162,6 +163,5 @@ export class ResponseSender {
     this.#writer = undefined;
     if (this.#parts.length > 0) this.#parts = [];
     this.#partsBytes = 0;
-    if (this.#awaitingSend.length > 0) this.#awaitingSend = [];
   }
 }
