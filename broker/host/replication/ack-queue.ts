@@ -21,10 +21,17 @@ export interface AckWaiter {
   onRefused(slot: number, reason: AckRefusal): void;
 }
 
-interface Ack {
+/** A class, because V8 would create a literal in the old heap (docs/internals/server.md#the-old-heap). */
+class Ack {
   readonly offset: Offset;
   readonly waiter: AckWaiter;
   readonly slot: number;
+
+  constructor(offset: Offset, waiter: AckWaiter, slot: number) {
+    this.offset = offset;
+    this.waiter = waiter;
+    this.slot = slot;
+  }
 }
 
 export class AckQueue {
@@ -37,7 +44,7 @@ export class AckQueue {
   }
 
   add(offset: Offset, waiter: AckWaiter, slot: number): void {
-    this.#acks.push({ offset, waiter, slot });
+    this.#acks.push(new Ack(offset, waiter, slot));
   }
 
   /** Everything below `end` is acknowledged. */
@@ -54,7 +61,7 @@ export class AckQueue {
 
   #trim(): void {
     if (this.#head === this.#acks.length) {
-      if (this.#head > 0) this.#acks = [];
+      if (this.#head > 0) this.#acks.length = 0;
       this.#head = 0;
     } else if (this.#head > 256 && this.#head * 2 > this.#acks.length) {
       this.#acks = this.#acks.slice(this.#head);
