@@ -111,7 +111,7 @@ export class PartitionLog {
   /** True if other replicas may have the right bytes at such a position. */
   isDamaged = false;
   readonly abortedRepair: AbortedRepair = new AbortedRepair(this);
-  readonly #pending: PendingBatch[] = [];
+  #pending: PendingBatch[] = [];
   #pendingBytes = 0;
   /** A rollback has failed, so the file of this segment may still have its batches. */
   #untrimmed: Segment | undefined;
@@ -408,7 +408,7 @@ export class PartitionLog {
   /** Releases the memory of the batches that were written or rolled back. */
   release(): void {
     for (const batch of this.#pending) batch.slice.chunk.release();
-    this.#pending.length = 0;
+    this.#pending = [];
     this.#pendingBytes = 0;
   }
 

@@ -93,8 +93,7 @@ export class PeerConnection implements StreamHandler {
   readonly #stamps: PeerStamps | undefined;
   readonly #isPooled: boolean;
   readonly #assembler: FrameAssembler;
-  /** Replaced when it is empty (docs/internals/server.md#the-old-heap). */
-  #inFlight = new Map<number, PendingCall>();
+  readonly #inFlight = new Map<number, PendingCall>();
   /** Queued calls, in order, while the maximum number of requests is in flight or the session is renewed. */
   readonly #waiting: Pick<PendingCall, 'start' | 'onError' | 'timer'>[] = [];
   readonly #writer = new Writer();
@@ -286,7 +285,6 @@ export class PeerConnection implements StreamHandler {
     }
     pending.timer?.cancel();
     this.#inFlight.delete(correlationId);
-    if (this.#inFlight.size === 0) this.#inFlight = new Map();
     this.#proceed();
     return true;
   }

@@ -117,7 +117,7 @@ export function resetIn(entry: ProducerEntry | undefined): LogReset | undefined 
 export class ProducerState {
   #entries = new ProducerTable();
   /** Former values of the producers that changed since the last `keep`. */
-  #undo: Map<number, ProducerEntry | undefined> | undefined;
+  readonly #undo = new Map<number, ProducerEntry | undefined>();
   /** All entries at the last `keep`, if a reset marker has followed. As objects in `#undo`, they might not fit in the heap. */
   #beforeReset: ProducerTable | undefined;
   readonly transactions: UnstableTransactions = new UnstableTransactions();
@@ -196,7 +196,6 @@ export class ProducerState {
   }
 
   #set(producerId: number, next: ProducerEntry | undefined): void {
-    this.#undo ??= new Map();
     if (!this.#undo.has(producerId)) this.#undo.set(producerId, this.#entries.get(producerId));
     if (next === undefined) this.#entries.delete(producerId);
     else this.#entries.set(next);
@@ -218,8 +217,8 @@ export class ProducerState {
       if (isRecent || (at < earlier && next.lastOffset - batch.baseOffset < earlierOffsetsMax))
         kept.push(batch);
     }
-    // After `push`, an array has room for 17 elements. This one lives long, and has no spare room.
-    return kept.toSpliced(kept.length, 0, next);
+    kept.push(next);
+    return kept;
   }
 
   /** Updates the state after a data batch was appended at `baseOffset`. */
@@ -322,16 +321,15 @@ export class ProducerState {
    * has only the changed producers.
    */
   entriesAfter(replay: (changed: ProducerState) => void): ProducerList {
-    const undo = this.#undo ?? new Map<number, undefined>();
     const changed = new ProducerState();
-    changed.restore(this.#beforeReset ?? [...undo.values()].filter((former) => former !== undefined));
+    changed.restore(this.#beforeReset ?? [...this.#undo.values()].filter((former) => former !== undefined));
     changed.#leaderEpoch = this.#leaderEpoch;
     changed.#leaderEpochStart = this.#leaderEpochStart;
     replay(changed);
     if (this.#beforeReset !== undefined) return changed.#entries;
     const entries = this.#entries.copy();
-    for (const producerId of undo.keys()) entries.delete(producerId);
-    for (const entry of changed.#entries) if (undo.has(entry.producerId)) entries.set(entry);
+    for (const producerId of this.#undo.keys()) entries.delete(producerId);
+    for (const entry of changed.#entries) if (this.#undo.has(entry.producerId)) entries.set(entry);
     return entries;
   }
 
@@ -354,7 +352,7 @@ export class ProducerState {
   /** Makes the changes so far permanent. */
   keep(): void {
     this.#beforeReset = undefined;
-    this.#undo = undefined;
+    if (this.#undo.size > 0) this.#undo.clear();
     this.#reportSize();
   }
 
@@ -376,7 +374,7 @@ export class ProducerState {
     let count = 0;
     let highestId = -1;
     for (const entry of oldestProducers(this.list())) {
-      if (this.#undo?.has(entry.producerId) === true) continue;
+      if (this.#undo.has(entry.producerId)) continue;
       this.#entries.delete(entry.producerId);
       highestId = Math.max(highestId, entry.producerId);
       count++;
@@ -394,7 +392,7 @@ export class ProducerState {
   }
 
   #undone(entries: ProducerTable): ProducerTable {
-    for (const [producerId, former] of this.#undo ?? [])
+    for (const [producerId, former] of this.#undo)
       if (former === undefined) entries.delete(producerId);
       else entries.set(former);
     return entries;
@@ -404,7 +402,7 @@ export class ProducerState {
   rollback(end: Offset): void {
     this.#entries = this.#beforeReset ?? this.#undone(this.#entries);
     this.#beforeReset = undefined;
-    this.#undo = undefined;
+    this.#undo.clear();
     this.evictedUpTo = this.get(evictionNoteId)?.lastTimestamp ?? -1;
     this.transactions.truncate(end);
   }
@@ -438,7 +436,7 @@ export class ProducerState {
     this.#entries = new ProducerTable();
     this.evictedUpTo = -1;
     this.#reportSize();
-    this.#undo = undefined;
+    this.#undo.clear();
     this.transactions.clear();
   }
 }

@@ -32,7 +32,7 @@ export class DiskWatch {
   readonly #clock: Pick<Clock, 'monotonic'>;
   readonly #tasks: Tasks;
   /** The oldest is first. */
-  #calls = new Set<DeviceCall>();
+  readonly #calls = new Set<DeviceCall>();
   #bytes = 0;
   /** Durations of syncs that did not overlap, so one stall leaves one sample. */
   readonly #samples: number[] = [];
@@ -108,8 +108,6 @@ export class DiskWatch {
     let hasSynced = isSync;
     const end = (): void => {
       this.#calls.delete(call);
-      // A new set stays young (docs/internals/server.md#the-old-heap).
-      if (this.#calls.size === 0) this.#calls = new Set();
       this.#bytes -= bytes;
       if (hasSynced) this.#onSynced(call);
       if (this.#responsive === undefined || this.isOverdue) return;

@@ -21,17 +21,10 @@ export interface AckWaiter {
   onRefused(slot: number, reason: AckRefusal): void;
 }
 
-/** A class, because V8 would create a literal in the old heap (docs/internals/server.md#the-old-heap). */
-class Ack {
+interface Ack {
   readonly offset: Offset;
   readonly waiter: AckWaiter;
   readonly slot: number;
-
-  constructor(offset: Offset, waiter: AckWaiter, slot: number) {
-    this.offset = offset;
-    this.waiter = waiter;
-    this.slot = slot;
-  }
 }
 
 export class AckQueue {
@@ -44,7 +37,7 @@ export class AckQueue {
   }
 
   add(offset: Offset, waiter: AckWaiter, slot: number): void {
-    this.#acks.push(new Ack(offset, waiter, slot));
+    this.#acks.push({ offset, waiter, slot });
   }
 
   /** Everything below `end` is acknowledged. */
@@ -61,7 +54,7 @@ export class AckQueue {
 
   #trim(): void {
     if (this.#head === this.#acks.length) {
-      if (this.#head > 0) this.#acks.length = 0;
+      if (this.#head > 0) this.#acks = [];
       this.#head = 0;
     } else if (this.#head > 256 && this.#head * 2 > this.#acks.length) {
       this.#acks = this.#acks.slice(this.#head);

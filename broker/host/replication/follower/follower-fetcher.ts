@@ -107,11 +107,11 @@ export class FollowerFetcher implements FollowerSource {
   readonly #link: LeaderLink;
   readonly #followers = new Map<string, PartitionFollower>();
   /** Keys of the partitions that the next request must name or leave out. */
-  #changed = new Set<string>();
+  readonly #changed = new Set<string>();
   /** Partitions that cannot go on, with the time of their next fetch. */
   readonly #resting = new Map<PartitionFollower, number>();
   /** Wait for the disk. The next request waits for them. */
-  #unflushed = new Set<PartitionFollower>();
+  readonly #unflushed = new Set<PartitionFollower>();
   #connection: PeerConnection | undefined;
   #isRunning = false;
   /** The connection was closed here, to send another request at once. */
@@ -192,10 +192,7 @@ export class FollowerFetcher implements FollowerSource {
   }
 
   #onFlushed(follower: PartitionFollower): void {
-    if (!this.#unflushed.delete(follower) || this.#unflushed.size > 0) return;
-    // A new set stays young (docs/internals/server.md#the-old-heap).
-    this.#unflushed = new Set();
-    this.#wake();
+    if (this.#unflushed.delete(follower) && this.#unflushed.size === 0) this.#wake();
   }
 
   onRejected(follower: PartitionFollower): void {
@@ -294,7 +291,7 @@ export class FollowerFetcher implements FollowerSource {
       const follower = this.#followers.get(key);
       return { key, follower: follower !== undefined && this.#isDue(follower) ? follower : undefined };
     });
-    this.#changed = new Set();
+    this.#changed.clear();
     return changes;
   }
 

@@ -73,8 +73,7 @@ export class PendingFetches {
     while (count < this.#marks.length && this.#marks[count]!.offset <= offset) count++;
     if (count === 0) return;
     this.committedBytes = this.#marks[count - 1]!.bytes;
-    if (count === this.#marks.length) this.#marks.length = 0;
-    else this.#marks.splice(0, count);
+    this.#marks = count === this.#marks.length ? [] : this.#marks.slice(count);
   }
 
   /** Batches from offset `from` on were rolled back. */

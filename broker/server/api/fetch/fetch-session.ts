@@ -43,7 +43,7 @@ export class FetchSession implements IdleTargets<WatchedTarget> {
   /** By the id or name of the topic, and by index. */
   readonly #topics = new Map<string, Map<number, WatchedPartition>>();
   /** In the order in which they are read. */
-  #active = new Set<WatchedPartition>();
+  readonly #active = new Set<WatchedPartition>();
   readonly #idle = new Map<WatchedPartition, IdlePartition>();
   /** Partitions that have become active since the last request. */
   #changed: WatchedTarget[] = [];
@@ -72,8 +72,6 @@ export class FetchSession implements IdleTargets<WatchedTarget> {
   /** Applies the changes in a request. Returns the partitions that it reads. */
   onRequest({ topics, forgottenTopicsData }: FetchRequest, now: MonotonicMs): WatchedPartition[] {
     const { usesTopicIds } = this.owner;
-    // A new set stays young (docs/internals/server.md#the-old-heap).
-    this.#active = new Set(this.#active);
     for (const topic of topics)
       for (const position of topic.partitions) {
         const partitions = this.#partitionsOf(usesTopicIds ? topic.topicId : topic.topic);
