@@ -286,3 +286,35 @@ scenario(
     assert.deepEqual(await exported(fixture), ['a1']);
   },
 );
+
+for (const uploads of [false, true])
+  scenario(
+    `a return to a point after a purge keeps the ${uploads ? 'objects' : 'point files'} of the topic only if a restore has brought it back`,
+    async (fixture) => {
+      await fixture.cluster.create(orders, 1, uploads ? tiered : {});
+      const before = await save(fixture, ['a0']);
+      await fixture.admin.deleteTopic();
+      const after = await save(fixture, []);
+      await goTo(fixture, after);
+      assert.deepEqual(await exported(fixture), []);
+      await goTo(fixture, before);
+      await save(fixture, ['b1']);
+      await goTo(fixture, after);
+      assert.deepEqual(await exported(fixture), ['a0', 'b1']);
+    },
+  );
+
+scenario(
+  'a return to a point without a topic keeps its point files from an earlier time',
+  async (fixture) => {
+    await fixture.cluster.create('other', 1);
+    const first = await save(fixture, []);
+    await fixture.cluster.create(orders, 1);
+    const withTopic = await save(fixture, ['a0']);
+    await goTo(fixture, first);
+    const withoutTopic = await save(fixture, []);
+    await goTo(fixture, withTopic);
+    await goTo(fixture, withoutTopic);
+    assert.deepEqual(await exported(fixture), ['a0']);
+  },
+);

@@ -17,6 +17,8 @@ import { joinedFileRanges } from '../../bucket/rules/points/file-ranges.ts';
 export interface RestoreInvalidationsOrder extends PlanDraft {
   /** The intact points that the bucket had before this restore, oldest first. */
   readonly oldPoints: readonly RestorePoint[];
+  /** Those of them whose owners came after that of the chosen point. */
+  readonly ofLaterOwners: readonly RestorePoint[];
 }
 
 const requestsInFlight = 32;
@@ -24,7 +26,7 @@ const requestsInFlight = 32;
 /** Finds all partitions that may have objects or point files, also those that are not restored. */
 async function findRecordsInBucket(
   run: RestoreRun,
-  { chosen, point: plan, oldPoints }: RestoreInvalidationsOrder,
+  { chosen, point: plan, oldPoints, ofLaterOwners }: RestoreInvalidationsOrder,
 ): Promise<RecordsInBucket[]> {
   const { budget } = run.ports.timers;
   const all = new Map<string, RecordsInBucket>();
@@ -43,6 +45,13 @@ async function findRecordsInBucket(
     }
   for (const partition of await partitionsWithObjects(run, chosen.clusterId))
     recordsOf(partition).mayHaveObjects = true;
+  // A plan has the time of its origin, so a later owner may have a partition only in a point with an earlier time.
+  const restored = new Set(plan.partitions.map(partitionKey));
+  for (const point of ofLaterOwners.filter(({ timeMs }) => timeMs < plan.timeMs))
+    for (const saved of point.partitions.filter((one) => !restored.has(partitionKey(one)))) {
+      if (budget.isSpent()) await budget.nextSlice();
+      for (const range of joinedFileRanges(saved)) recordsOf(saved).inPointFiles.push(range);
+    }
   return [...all.values()];
 }
 
@@ -53,7 +62,7 @@ export async function writeRestoreInvalidations(
 ): Promise<MetadataRecord[]> {
   const { chosen, point: plan, oldPoints, knownInvalidations } = order;
   const store = run.invalidationsOf(chosen.clusterId);
-  const lost = new LostRecords(order);
+  const lost = new LostRecords(order, order.ofLaterOwners);
   const notes: MetadataRecord[] = [];
   const savedByPartition = Map.groupBy(
     oldPoints.flatMap(({ partitions }) => partitions),

@@ -144,8 +144,12 @@ export async function writePlan(run: RestoreRun, draft: PlanDraft): Promise<Rest
   }
   run.step = () => 'noting the records that the restore leaves out';
   const unusedEpochRecords = await run.whileAlive(clusterId, writer.heartbeatMs, async () => {
-    const oldPoints = (await readPoints(store, chosen.points, point)).map((one) => one.point);
-    return writeRestoreInvalidations(run, { ...draft, oldPoints });
+    const intact = await readPoints(store, chosen.points, point);
+    const oldPoints = intact.map((one) => one.point);
+    const ofLaterOwners = intact
+      .filter((one) => one.listed.generation > chosen.point.generation)
+      .map((one) => one.point);
+    return writeRestoreInvalidations(run, { ...draft, oldPoints, ofLaterOwners });
   });
   return { ...draft, listed, unusedEpochRecords };
 }

@@ -44,7 +44,7 @@ export interface RecordsInBucket extends InvalidatedPartition {
 
 export type PartitionFate =
   | 'restored'
-  /** The deletion of its topic was final before the point. Its objects are deleted as usual. */
+  /** The deletion of its topic was final before the point, and no later owner has had the topic. */
   | 'purged'
   /** The point does not have the partition, usually because it was created later. */
   | 'absent';
@@ -54,16 +54,24 @@ export class LostRecords {
   readonly #restored: ReadonlyMap<string, SavedLog>;
   readonly #found: PlanDraft['found'];
   readonly #firstEpoch: number;
+  readonly #topicsOfLaterOwners = new Set<TopicId>();
 
-  constructor({ point, found, firstEpoch }: Pick<PlanDraft, 'point' | 'found' | 'firstEpoch'>) {
+  constructor(
+    { point, found, firstEpoch }: Pick<PlanDraft, 'point' | 'found' | 'firstEpoch'>,
+    ofLaterOwners: readonly RestorePoint[] = [],
+  ) {
     this.#image = imageOf(point.metadata);
     this.#restored = new Map(point.partitions.map((saved) => [partitionKey(saved), saved]));
     this.#found = found;
     this.#firstEpoch = firstEpoch;
+    for (const { partitions } of ofLaterOwners)
+      for (const { topicId } of partitions) this.#topicsOfLaterOwners.add(topicId);
   }
 
   fateOf(partition: InvalidatedPartition): PartitionFate {
     if (this.#restored.has(partitionKey(partition))) return 'restored';
+    // A purge does not give up the records that its topic has in a later history.
+    if (this.#topicsOfLaterOwners.has(partition.topicId)) return 'absent';
     return removalsIn(this.#image).get(partition.topicId) === purged ? 'purged' : 'absent';
   }
 
