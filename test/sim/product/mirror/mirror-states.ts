@@ -8,9 +8,9 @@ import type { TopicId } from '../../../../common/base/brand.ts';
 import type { TopicMirror } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
-import type { WrittenRecord } from '../model/written-records.ts';
+import { isShown, type WrittenRecord } from '../model/written-records.ts';
 import type { MirrorFixture } from './mirror-fixture.ts';
-import { isCopyOf } from './origins.ts';
+import { hasSameContent, isCopyOf } from './origins.ts';
 
 export class MirrorStates {
   readonly #fixture: MirrorFixture;
@@ -128,12 +128,18 @@ export class MirrorStates {
     for (const index of original.partitions.keys()) {
       const history = source.ledger.of(original.id, index);
       const copy = target.ledger.of(id, index);
+      // Below its cut, a failback keeps the records of a restored topic, which have other producers.
+      const standsFor = (other: WrittenRecord, one: WrittenRecord): boolean =>
+        isCopyOf(other, one) ||
+        (copy.records[one.offset] === other &&
+          hasSameContent(other, one) &&
+          isShown(other, copy.records) === isShown(one, history.records));
       const lacking = history.records
         .filter((one) => one.committedAtMs! < sinceMs && !history.mayLack(one))
         .find(
           (one) =>
             !target.account.isGivenUp(one) &&
-            !copy.written.allAt(one.offset).some((other) => isCopyOf(other, one) && wasThere(other)),
+            !copy.written.allAt(one.offset).some((other) => standsFor(other, one) && wasThere(other)),
         );
       if (lacking !== undefined)
         throw new Violation(`a promotion loses offset ${lacking.offset} of ${history.name}`);
