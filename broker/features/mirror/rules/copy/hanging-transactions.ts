@@ -42,14 +42,15 @@ function openOf(producers: ProducerState, producerId: number): OpenCopiedTransac
   return { producerId, firstOffset, lastOffset: batches.at(-1)?.lastOffset ?? firstOffset };
 }
 
+const isOpen = ({ producerId, firstOffset }: HangingTransaction, producers: ProducerState): boolean =>
+  producers.get(producerId)?.currentTxnFirstOffset === firstOffset;
+
 /** Returns those of the stored transactions that no marker has ended since. */
 export const stillOpen = (
   stored: readonly HangingTransaction[],
   producers: ProducerState,
 ): OpenCopiedTransaction[] =>
-  stored
-    .filter((one) => producers.get(one.producerId)?.currentTxnFirstOffset === one.firstOffset)
-    .map(({ producerId }) => openOf(producers, producerId));
+  stored.filter((one) => isOpen(one, producers)).map(({ producerId }) => openOf(producers, producerId));
 
 export class HangingTransactions {
   readonly #producers: () => ProducerState;
@@ -69,9 +70,7 @@ export class HangingTransactions {
   /** The transactions without a marker that are still open in the copy. */
   get found(): HangingTransaction[] {
     const producers = this.#producers();
-    return this.#found.filter(
-      (one) => producers.get(one.producerId)?.currentTxnFirstOffset === one.firstOffset,
-    );
+    return this.#found.filter((one) => isOpen(one, producers));
   }
 
   #open(): OpenCopiedTransaction[] {
