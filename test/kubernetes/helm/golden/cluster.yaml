@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 spec:
   podSelector:
     matchLabels:
@@ -41,8 +41,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 spec:
   maxUnavailable: 1
   # An unhealthy pod does not block the drain of its node.
@@ -65,8 +65,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 ---
 # Source: caudal/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -79,8 +79,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 rules:
   - apiGroups:
     - caudal.dev
@@ -304,8 +304,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [caudal.dev]
@@ -333,8 +333,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [caudal.dev]
@@ -360,8 +360,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -384,8 +384,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -414,8 +414,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -439,8 +439,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 spec:
   selector:
     app.kubernetes.io/name: caudal
@@ -463,8 +463,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 spec:
   replicas: 1
   selector:
@@ -480,8 +480,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.4.0
-        helm.sh/chart: caudal-0.4.0
+        app.kubernetes.io/version: 0.5.0
+        helm.sh/chart: caudal-0.5.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -493,7 +493,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: operator
-          image: caudal:0.4.0
+          image: caudal:0.5.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
@@ -507,7 +507,7 @@ spec:
               value: caudal-test
             # The default image of brokers.
             - name: CAUDAL_BROKER_IMAGE
-              value: caudal:0.4.0
+              value: caudal:0.5.0
             # The peers that may connect to the admin port of the brokers.
             - name: CAUDAL_ADMIN_CLIENTS
               value: "{\"operator\":{\"namespaceSelector\":{\"matchLabels\":{\"kubernetes.io/metadata.name\":\"streams\"}},\"podSelector\":{\"matchLabels\":{\"app.kubernetes.io/component\":\"operator\",\"app.kubernetes.io/instance\":\"caudal-test\",\"app.kubernetes.io/name\":\"caudal\"}}}}"
@@ -568,8 +568,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 spec:
   config:
     log.retention.hours: 48
@@ -588,8 +588,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     caudal.dev/installation: ""
   annotations:
     caudal.dev/namespaces: ""
@@ -606,8 +606,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 spec:
   clusterRef:
     name: main
@@ -624,8 +624,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
 spec:
   clusterRef:
     name: main
@@ -645,8 +645,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -664,8 +664,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -682,8 +682,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -723,8 +723,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -760,8 +760,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -787,8 +787,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -815,8 +815,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -847,8 +847,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -875,8 +875,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -889,7 +889,7 @@ spec:
   automountServiceAccountToken: false
   containers:
     - name: ready
-      image: caudal:0.4.0
+      image: caudal:0.5.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -922,8 +922,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -936,7 +936,7 @@ spec:
   automountServiceAccountToken: false
   initContainers:
     - name: produce
-      image: caudal:0.4.0
+      image: caudal:0.5.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -965,7 +965,7 @@ spec:
               fieldPath: metadata.uid
   containers:
     - name: consume
-      image: caudal:0.4.0
+      image: caudal:0.5.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -996,8 +996,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-5"
@@ -1013,8 +1013,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.4.0
-        helm.sh/chart: caudal-0.4.0
+        app.kubernetes.io/version: 0.5.0
+        helm.sh/chart: caudal-0.5.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -1024,7 +1024,7 @@ spec:
       serviceAccountName: caudal-test-crds
       containers:
         - name: crds
-          image: caudal:0.4.0
+          image: caudal:0.5.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1054,8 +1054,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-20"
@@ -1071,8 +1071,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.4.0
-        helm.sh/chart: caudal-0.4.0
+        app.kubernetes.io/version: 0.5.0
+        helm.sh/chart: caudal-0.5.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -1082,7 +1082,7 @@ spec:
       automountServiceAccountToken: false
       containers:
         - name: pull-image
-          image: caudal:0.4.0
+          image: caudal:0.5.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1111,8 +1111,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-5"
@@ -1128,8 +1128,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.4.0
-        helm.sh/chart: caudal-0.4.0
+        app.kubernetes.io/version: 0.5.0
+        helm.sh/chart: caudal-0.5.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -1139,7 +1139,7 @@ spec:
       serviceAccountName: caudal-test-release
       containers:
         - name: release
-          image: caudal:0.4.0
+          image: caudal:0.5.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 spec:
   podSelector:
@@ -46,8 +46,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 spec:
   maxUnavailable: 1
@@ -71,8 +71,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     example.org/role: caudal
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 rules:
   - apiGroups:
@@ -119,8 +119,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
@@ -149,8 +149,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -177,8 +177,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -202,8 +202,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 rules:
   - apiGroups:
@@ -233,8 +233,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 rules:
   - apiGroups:
@@ -445,8 +445,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 rules:
   - apiGroups:
@@ -657,8 +657,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -682,8 +682,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -707,8 +707,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -733,8 +733,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 spec:
   selector:
@@ -758,8 +758,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 spec:
   replicas: 2
@@ -776,9 +776,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.4.0
+        app.kubernetes.io/version: 0.5.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.4.0
+        helm.sh/chart: caudal-0.5.0
         team: data
       annotations:
         example.org/note: hello
@@ -906,8 +906,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 spec:
   zones:
@@ -926,8 +926,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
     caudal.dev/installation: ""
   annotations:
@@ -945,8 +945,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 spec:
   selector:
@@ -972,8 +972,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 spec:
   namespaceSelector:
@@ -1003,8 +1003,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     release: prometheus
     team: data
 spec:
@@ -1738,8 +1738,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     release: prometheus
     team: data
 spec:
@@ -1766,8 +1766,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     release: prometheus
     team: data
 spec:
@@ -1799,8 +1799,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
 spec:
   clusterRef:
@@ -1821,8 +1821,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1841,8 +1841,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1860,8 +1860,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1902,8 +1902,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1928,8 +1928,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1956,8 +1956,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1985,8 +1985,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -2018,8 +2018,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -2051,8 +2051,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -2084,8 +2084,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -2113,8 +2113,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -2142,8 +2142,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -2171,9 +2171,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     example.org/pool: tools
-    helm.sh/chart: caudal-0.4.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: test
@@ -2229,9 +2229,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     example.org/pool: tools
-    helm.sh/chart: caudal-0.4.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: test
@@ -2314,8 +2314,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -2332,9 +2332,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.4.0
+        app.kubernetes.io/version: 0.5.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.4.0
+        helm.sh/chart: caudal-0.5.0
         team: data
       annotations:
         example.org/note: hello
@@ -2388,8 +2388,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -2406,9 +2406,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.4.0
+        app.kubernetes.io/version: 0.5.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.4.0
+        helm.sh/chart: caudal-0.5.0
         team: data
       annotations:
         example.org/note: hello
@@ -2461,8 +2461,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: caudal-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -2479,9 +2479,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.4.0
+        app.kubernetes.io/version: 0.5.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.4.0
+        helm.sh/chart: caudal-0.5.0
         team: data
       annotations:
         example.org/note: hello
