@@ -4,12 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { execFileSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 
 import { layerOf } from '../test/rules/tidy/layers.ts';
+import { root, trackedPaths } from '../test/support/repository.ts';
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const mapped = /^(common|broker|client|operator|console|cli|scripts|bench|test|examples)\/.*\.tsx?$/;
 const leftOut = /\.test\.ts$|\.contract\.ts$|\/generated\/|\/vectors\//;
 
@@ -27,11 +25,6 @@ export function firstSentence(text: string): string {
   return /^.*?\.(?=\s|$)/.exec(whole)?.[0] ?? whole;
 }
 
-function trackedFiles(): string[] {
-  const listing = execFileSync('git', ['ls-files', '-z'], { cwd: root, encoding: 'utf8' });
-  return listing.split('\0').filter((path) => mapped.test(path) && !leftOut.test(path));
-}
-
 function heading(folder: string, files: readonly string[]): string {
   const colours = new Set(
     files.map((file) => layerOf(file)?.colour).filter((colour) => colour !== undefined),
@@ -42,7 +35,7 @@ function heading(folder: string, files: readonly string[]): string {
 function printMap(wanted: readonly string[]): void {
   const isWanted = (path: string): boolean =>
     wanted.length === 0 || wanted.some((folder) => path.startsWith(`${folder.replace(/\/$/, '')}/`));
-  const files = trackedFiles().filter(isWanted).sort();
+  const files = trackedPaths().filter((path) => mapped.test(path) && !leftOut.test(path) && isWanted(path));
   for (const [folder, inside] of Map.groupBy(files, (path) => dirname(path))) {
     console.log(`${heading(folder, inside)}\n`);
     for (const path of inside)

@@ -1,11 +1,9 @@
 /** Tests that a new run cannot leave a stale figure or a false word in the README or the pages. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { mustRun } from '../../test/support/process.ts';
-import { root } from '../../test/support/repository.ts';
+import { root, trackedPaths } from '../../test/support/repository.ts';
 import { experiments } from '../experiments.ts';
 import { type StoredResults, readKept } from '../kept-results.ts';
 import type { MeasureResult } from '../pair-runner.ts';
@@ -32,9 +30,8 @@ async function afterRun(keys: readonly string[], fresh: Run): Promise<StoredResu
 }
 
 test('some page links to each row of the benchmark', async () => {
-  const pages = (await mustRun('git', ['-C', root, 'ls-files', '*.md'])).stdout.toString().trim().split('\n');
   const anchors = new Set<string>();
-  for (const page of pages.filter((path) => existsSync(join(root, path)))) {
+  for (const page of trackedPaths().filter((path) => path.endsWith('.md'))) {
     const text = await readFile(join(root, page), 'utf8');
     for (const [, anchor] of text.matchAll(/benchmarks\.md#([\w-]+)/g)) anchors.add(anchor!);
   }

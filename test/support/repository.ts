@@ -1,8 +1,8 @@
 /** The tracked files of this checkout, with their text. */
-import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { projectFiles } from './project-files.ts';
 
 export const root: string = join(dirname(fileURLToPath(import.meta.url)), '../..');
 
@@ -14,16 +14,13 @@ export interface SourceFile {
 
 const isData = /^test\/golden\/vectors\/|\.(?:gz|png|ico|jar|bin)$/;
 
-/** Returns all tracked text files that exist. */
+/** Returns the paths of all files of the project. It needs no Git. */
+export const trackedPaths = (): string[] => projectFiles(root);
+
+/** Returns all text files of the project. */
 export function trackedFiles(): SourceFile[] {
-  const listing = execFileSync('git', ['ls-files', '-z'], {
-    cwd: root,
-    encoding: 'utf8',
-    maxBuffer: 1 << 24,
-  });
-  return listing
-    .split('\0')
-    .filter((path) => path !== '' && !isData.test(path) && existsSync(join(root, path)))
+  return trackedPaths()
+    .filter((path) => !isData.test(path))
     .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
 }
 

@@ -3,7 +3,6 @@
  * `make test` covers the claims of docs/internals/claims.md.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -11,12 +10,10 @@ import test from 'node:test';
 
 import { isInside, quickFiles } from '../../../scripts/tests/suites.ts';
 import { layers } from '../tidy/layers.ts';
-import { root } from '../../support/repository.ts';
+import { root, trackedFiles, trackedPaths } from '../../support/repository.ts';
 import { anchorsOf, withoutCodeBlocks } from './markdown.ts';
 
-const pages = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encoding: 'utf8' })
-  .split('\0')
-  .filter((path) => path !== '' && existsSync(join(root, path)));
+const pages = trackedPaths().filter((path) => path.endsWith('.md'));
 
 /** Returns all paths in backticks that start with a top-level folder of the repository. */
 function namedPaths(text: string): string[] {
@@ -54,8 +51,10 @@ test('each link to a section of a page leads to a heading', async () => {
 });
 
 test('each page and section that the code of the broker names exists', async () => {
-  const search = ['grep', '-ohE', 'docs/internals/[a-z-]+\\.md(#[a-z0-9-]+)?', 'broker'];
-  const links = execFileSync('git', search, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+  const links = trackedFiles()
+    .filter(({ path }) => isInside(path, 'broker'))
+    .flatMap(({ text }) => text.match(/docs\/internals\/[a-z-]+\.md(?:#[a-z0-9-]+)?/g) ?? []);
+  assert.notDeepEqual(links, []);
   for (const link of new Set(links)) {
     const [page, anchor] = link.split('#');
     const anchors = anchorsOf(await readFile(join(root, page!), 'utf8'));
