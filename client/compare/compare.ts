@@ -1,5 +1,5 @@
 /**
- * Compares two clusters, OLD and NEW, with any broker from Apache Kafka 2.0 on. docs/migrate/compare.md describes the rules.
+ * Compares two clusters, OLD and NEW, with any broker from Apache Kafka 2.0 on. docs/reference/compare.md describes the rules.
  *
  * Invariants:
  * - No request changes a cluster: none creates a topic, joins a group or commits an offset.

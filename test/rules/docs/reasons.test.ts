@@ -1,4 +1,4 @@
-// docs/kubernetes/conditions.md explains every reason of a condition that reports a problem.
+// docs/reference/conditions.md explains every reason of a condition that reports a problem.
 
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
@@ -35,8 +35,8 @@ function reasons(): Set<string> {
   return found;
 }
 
-test('docs/kubernetes/conditions.md has every reason that reports a problem', () => {
-  const page = readFileSync(join(root, 'docs/kubernetes/conditions.md'), 'utf8');
+test('docs/reference/conditions.md has every reason that reports a problem', () => {
+  const page = readFileSync(join(root, 'docs/reference/conditions.md'), 'utf8');
   const documented = new Set([...page.matchAll(/`(\w+)`/g)].map(([, word = '']) => word));
   const all = [...reasons()];
   assert.ok(all.length > 50, `only ${all.length} reasons were found`);
