@@ -1,4 +1,5 @@
 // Producers and coordinators that wait until the log is acknowledged up to an offset.
+// The queue keeps no waiter that it has called. A waiter holds its request, up to several MiB that no budget counts after the response.
 
 import type { Offset } from '../../../common/base/brand.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
@@ -28,8 +29,8 @@ interface Ack {
 }
 
 export class AckQueue {
-  /** Sorted by offset, so the next ones to acknowledge are always at the front. */
-  #acks: Ack[] = [];
+  /** Sorted by offset, so the next ones to acknowledge are always at the front. The places before `#head` are empty. */
+  #acks: (Ack | undefined)[] = [];
   #head = 0;
 
   get isEmpty(): boolean {
@@ -42,11 +43,9 @@ export class AckQueue {
 
   /** Everything below `end` is acknowledged. */
   acknowledge(end: Offset): void {
-    let head = this.#head;
-    while (head < this.#acks.length && this.#acks[head]!.offset <= end) {
-      const { waiter, slot } = this.#acks[head]!;
-      head++;
-      this.#head = head;
+    while (this.#head < this.#acks.length && this.#acks[this.#head]!.offset <= end) {
+      const { waiter, slot } = this.#acks[this.#head]!;
+      this.#acks[this.#head++] = undefined;
       waiter.onAcknowledged(slot);
     }
     this.#trim();
@@ -64,7 +63,7 @@ export class AckQueue {
 
   /** Refuses those that wait for records from `from` on. */
   refuse(from: number, reason: AckRefusal): void {
-    const pending = this.#acks.slice(this.#head);
+    const pending = this.#acks.filter((ack) => ack !== undefined);
     this.#acks = pending.filter((ack) => ack.offset <= from);
     this.#head = 0;
     for (const ack of pending) if (ack.offset > from) ack.waiter.onRefused(ack.slot, reason);

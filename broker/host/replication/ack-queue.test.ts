@@ -1,0 +1,42 @@
+// The order in which waiters are called, and that the queue does not keep them afterwards.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import type { Offset } from '../../../common/base/brand.ts';
+import { AckQueue, type AckWaiter } from './ack-queue.ts';
+
+const waiterOf = (calls: string[]): AckWaiter => ({
+  onAcknowledged: (slot) => void calls.push(`${slot}`),
+  onRefused: (slot, reason) => void calls.push(`${slot} ${reason}`),
+});
+
+test('each waiter is called once: acknowledged up to an offset, or refused after one', () => {
+  const queue = new AckQueue();
+  const calls: string[] = [];
+  for (const offset of [1, 2, 3, 4, 5]) queue.add(offset as Offset, waiterOf(calls), offset);
+  queue.acknowledge(2 as Offset);
+  queue.refuse(3, 'disk');
+  assert.equal(queue.isEmpty, false);
+  queue.acknowledge(9 as Offset);
+  assert.deepEqual(calls, ['1', '2', '4 disk', '5 disk', '3']);
+  assert.equal(queue.isEmpty, true);
+});
+
+test('an acknowledged waiter is collected while later ones still wait', async () => {
+  const queue = new AckQueue();
+  const waiters = Array.from({ length: 100 }, (_, at) => {
+    const waiter = waiterOf([]);
+    queue.add((at + 1) as Offset, waiter, 0);
+    return new WeakRef(waiter);
+  });
+  queue.acknowledge(97 as Offset);
+  // A WeakRef keeps its target until the end of the turn.
+  await turn();
+  setFlagsFromString('--expose-gc');
+  (runInNewContext('gc') as () => void)();
+  const kept = waiters.flatMap((waiter, at) => (waiter.deref() === undefined ? [] : [at + 1]));
+  assert.deepEqual(kept, [98, 99, 100]);
+  assert.equal(queue.isEmpty, false);
+});
