@@ -34,14 +34,16 @@ run: build
 cluster: build
 	@exec bin/caudal dev --brokers 3 --data-dir $(DATA)/cluster
 
-## test: tests each claim in a short form; needs neither root nor Kubernetes
+## test: tests each claim in a short form; needs only make and Node
 test: build
 	node scripts/run-tests.ts quick
+
+MAKE_TEST = $(MAKE) test
 
 ## test-all: runs lint and all tests except the long forms, as CI does
 test-all: build
 	$(MAKE) --jobs=2 lint programs
-	@totals=$$(mktemp); trap 'rm -f $$totals' EXIT; export TEST_TOTALS=$$totals; $(MAKE) test && node scripts/run-tests.ts rest
+	@totals=$$(mktemp); trap 'rm -f $$totals' EXIT; export TEST_TOTALS=$$totals; $(MAKE_TEST) && node scripts/run-tests.ts rest
 
 # The runner expands globs itself, so the shell must leave them alone.
 RUN_SUITES = set -f; node scripts/run-tests.ts $(SUITES)

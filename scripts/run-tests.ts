@@ -1,8 +1,7 @@
 /**
  * Runs test suites, and prints the counts in the last line.
  *
- *   node scripts/run-tests.ts quick      what `make test` runs; `rest`: all other tests, except unchanged edges (scripts/tests/edges.ts)
- *   node scripts/run-tests.ts core       all tests outside of the edges
+ *   node scripts/run-tests.ts quick      what `make test` runs; `rest`: all other tests
  *   node scripts/run-tests.ts NAME...    the tests of folders, files or globs
  *
  * A failed test fails the run, and a broken guarantee of the product (test/support/violation.ts) ends it at once. A file runs a second time
@@ -10,20 +9,19 @@
  * at the end, and the summary names the fault.
  *
  * TEST_SCALE selects the long form. NO_SKIPS=1 makes a skipped test a failure, for machines on which everything is installed.
- * TEST_TOTALS names a file in which consecutive runs add up their counts. TEST_END_SECONDS is the Unix time at which they must end.
+ * TEST_TOTALS names a file in which consecutive runs add up their counts and minutes. TEST_END_SECONDS is the Unix time at which they
+ * must end.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { isAsInCi, isLongForm } from '../test/support/length.ts';
 import { loadPerProcessor, overloadPerProcessor } from '../test/support/machine-fault.ts';
 import { freshSeed, propertySeed } from '../test/support/seed.ts';
 import { storeCosts } from './tests/costs.ts';
-import { checksumOf, edges, hasPassed, recordPass } from './tests/edges.ts';
-import { isProved, select } from './tests/selection.ts';
 import { thisMachine, withFillers } from './tests/side-by-side.ts';
-import { jobsOf, suiteOf, type TestJob } from './tests/suites.ts';
+import { filesOf, jobsOf, suiteOf, type TestJob } from './tests/suites.ts';
 import { type Failure, mayRepeat } from './tests/test-results.ts';
 import { runTests, type TestRun } from './tests/test-run.ts';
+import { addToTotals, busySeconds, minutesTable, type Times, timesOf } from './tests/totals.ts';
 
 /** Time limit of a run that is no long form. Tests that have not ended by then fail, so that the counts are still printed. */
 const endSeconds = process.env['TEST_END_SECONDS'];
@@ -31,9 +29,9 @@ const runLimitMs =
   endSeconds === undefined ? 120 * 60_000 : Math.max(0, 1000 * Number(endSeconds) - Date.now());
 
 const asked = process.argv.slice(2);
-const checksums = new Map(edges.map((edge) => [edge, checksumOf(edge, '.')]));
-const unchanged = edges.filter((edge) => hasPassed(edge, checksums.get(edge), '.'));
-const { files, leftOut, unknown } = select(asked, isLongForm, unchanged);
+const found = asked.map((name) => filesOf(name, isLongForm));
+const files = [...new Set(found.flat())];
+const unknown = asked.filter((_, at) => found[at]!.length === 0);
 if (asked.length === 0 || unknown.length > 0) {
   if (unknown.length > 0) console.error(`no tests in: ${unknown.join(', ')}`);
   console.error(
@@ -41,15 +39,15 @@ if (asked.length === 0 || unknown.length > 0) {
   );
   process.exit(2);
 }
-process.env['TEST_LEFT_OUT'] = leftOut.map(({ suite }) => suite).join(' ');
 
 // A fault of one seed must also fail the repeat.
 process.env['TEST_FRESH_SEED'] = String(freshSeed());
 
 const began = performance.now();
+const busyBefore = busySeconds();
 const counts = { passed: 0, skipped: 0 };
 const costs: Record<string, number> = {};
-const passedFiles = new Set<string>();
+const times: Times[] = [];
 const toRepeat = new Map<TestJob, TestRun>();
 const repeats: string[] = [];
 const failures: Failure[] = [];
@@ -74,9 +72,8 @@ function printResult({ files }: TestJob, run: TestRun): void {
 }
 
 /** Counts the final result of a job. */
-function count(job: TestJob, run: TestRun): void {
-  if (run.failures.length === 0 && run.skipped.length === 0)
-    for (const file of job.files) passedFiles.add(file);
+function count(run: TestRun): void {
+  times.push(...timesOf(run));
   Object.assign(costs, run.costs);
   counts.passed += run.passed;
   counts.skipped += run.skipped.length;
@@ -94,34 +91,16 @@ async function runJob(job: TestJob): Promise<void> {
   const run = await runTests(job, signal);
   printResult(job, run);
   if (mayRepeat(run)) toRepeat.set(job, run);
-  else count(job, run);
+  else count(run);
 }
 
 /** Runs a job for the second and last time, alone. */
 async function repeat(job: TestJob, first: TestRun): Promise<void> {
-  if (signal.aborted) return count(job, first);
+  if (signal.aborted) return count(first);
   repeats.push(...first.failures.map((failure) => `repeated after ${failure.fault}: ${titled(failure)}`));
   const run = await runTests({ ...job, weight: 'alone' }, signal);
   printResult(job, run);
-  count(job, run);
-}
-
-type Totals = typeof counts & { readonly failed: number };
-
-/** Returns the sum of the counts of this run and of earlier runs with the same file in TEST_TOTALS. */
-function total(): Totals {
-  const own = { ...counts, failed: failures.length };
-  const file = process.env['TEST_TOTALS'];
-  if (file === undefined) return own;
-  const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
-  const before = text === '' ? { passed: 0, failed: 0, skipped: 0 } : (JSON.parse(text) as Totals);
-  const sum = {
-    passed: before.passed + own.passed,
-    failed: before.failed + own.failed,
-    skipped: before.skipped + own.skipped,
-  };
-  writeFileSync(file, JSON.stringify(sum));
-  return sum;
+  count(run);
 }
 
 const loads = [loadPerProcessor()];
@@ -133,16 +112,15 @@ for (const [job, first] of toRepeat) await repeat(job, first);
 say('');
 // A file outside of the project has no cost.
 if (isAsInCi && !files.some((file) => isAbsolute(file))) storeCosts(costs);
-for (const [edge, checksum] of checksums) {
-  if (leftOut.includes(edge)) say(`left out ${edge.suite}: it has passed with the same files`);
-  else if (isAsInCi && checksum !== undefined && !unchanged.includes(edge) && isProved(edge, passedFiles)) {
-    recordPass(edge, checksum, '.');
-    say(`${edge.suite} has passed: commit test/passed.json, and CI leaves it out until its files change`);
-  }
-}
-say(
-  `the run took ${((performance.now() - began) / 1000).toFixed(0)} s; \`make test-costs\` lists the most expensive files`,
-);
+const totals = addToTotals(process.env['TEST_TOTALS'], {
+  ...counts,
+  failed: failures.length,
+  times,
+  wallSeconds: (performance.now() - began) / 1000,
+  busySeconds: busySeconds() - busyBefore,
+});
+say(minutesTable(totals));
+say('`make test-costs` lists the most expensive files');
 const overloaded = (100 * loads.filter((load) => load >= overloadPerProcessor).length) / loads.length;
 say(
   `the load was at most ${Math.max(...loads).toFixed(1)} per processor; overloaded for ${overloaded.toFixed(0)} % of the time`,
@@ -152,7 +130,6 @@ say(
 );
 for (const line of repeats) say(line);
 for (const failure of failures) say(`failed: ${titled(failure)}`);
-const { passed, failed, skipped } = total();
-say(`${passed} passed, ${failed} failed, ${skipped} skipped`);
+say(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped`);
 const hasSkips = process.env['NO_SKIPS'] === '1' && counts.skipped > 0;
 process.exit(failures.length > 0 || hasSkips || counts.passed === 0 ? 1 : 0);

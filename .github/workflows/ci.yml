@@ -1,4 +1,4 @@
-# Runs all tests for each push, pull request and release, and starts the package on the systems that the tests do not cover.
+# Runs all tests except the long forms, for each push, pull request and release. It also tests the systems that .ci/run does not cover.
 name: ci
 
 on:
@@ -16,40 +16,22 @@ defaults:
 
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        # Together, these are all tests. None of them is left out because of test/passed.json.
-        suite: [core, test/clients/console, test/clients/image, test/kubernetes, test/process/package]
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    container:
-      # The tests install packages of Debian. As root, they create namespaces, mount file systems and start Docker.
-      image: debian:bookworm
-      # The folders of Docker and containerd cannot lie on the container's overlay.
-      options: --privileged --init --volume /tmp
+    uses: ./.github/workflows/on-debian.yml
+    with:
+      command: .ci/run
+      minutes: 90
+
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
     steps:
-      - name: Install the tools that .ci/run expects
-        run: |
-          apt-get update -qq
-          apt-get install -y -qq git curl bzip2 procps g++ maven openjdk-17-jdk-headless
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          # The tests compare with earlier releases.
-          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
           node-version: 20
-      - uses: actions/setup-go@v6
-        with:
-          go-version: stable
-          cache: false
-      - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/run
-        env:
-          CI_SUITE: ${{ matrix.suite }}
+      - run: make test
 
   package:
     strategy:

@@ -1,5 +1,5 @@
 /** Runs jobs concurrently: as many as keep the processors busy, because most tests wait most of the time. */
-import { cpus } from 'node:os';
+import { availableParallelism, cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** A processor that is idle for this share of the time has room for another job. */
@@ -16,7 +16,7 @@ export interface Machine {
 }
 
 export function thisMachine(): Machine {
-  const cores = cpus().length;
+  const cores = availableParallelism();
   return { least: cores, most: 2 * cores + 1, hasRoom };
 }
 

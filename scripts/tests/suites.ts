@@ -84,9 +84,15 @@ export const testFiles = (): string[] =>
 export const quickFiles = (): string[] =>
   [...new Set(globSync([...quick]))].filter((path) => !isLong(path)).sort();
 
-/** The test files of a folder, a file or a glob. A file outside of the project is taken as it is. */
-export function filesOf(name: string): string[] {
+/** The test files of `quick`, `rest`, a folder, a file or a glob. A file outside of the project is taken as it is. */
+export function filesOf(name: string, isLongForm: boolean): string[] {
+  return allFilesOf(name).filter((path) => isLongForm || !isLong(path));
+}
+
+function allFilesOf(name: string): string[] {
+  if (name === 'quick') return quickFiles();
   const all = testFiles();
+  if (name === 'rest') return [...new Set(all).difference(new Set(quickFiles()))];
   return globSync(normalize(name)).flatMap((place) =>
     /\.test\.\w+$/.test(place) ? [place] : all.filter((path) => isInside(path, place)),
   );

@@ -5,8 +5,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
 import { version } from '../../../common/base/version.ts';
-import { edges } from '../../../scripts/tests/edges.ts';
-import { select } from '../../../scripts/tests/selection.ts';
+import { filesOf, testFiles } from '../../../scripts/tests/suites.ts';
 import { cached } from '../../support/cache.ts';
 import { has } from '../../support/programs/debian-package.ts';
 import { kubernetesTools } from '../../support/kubernetes/tools.ts';
@@ -72,13 +71,10 @@ test('the released chart runs the released image', async (context) => {
   assert.deepEqual(new Set(images), new Set([`registry.example/example/caudal:${version}`]));
 });
 
-test('the jobs of CI run each test once, also if all edges have passed before', () => {
-  const { strategy, steps = [] } = workflowJobs('ci')['test']!;
-  assert.match(steps.find((step) => step.run === '.ci/run')!.env!['CI_SUITE']!, /matrix\.suite/);
-  assert.deepEqual(
-    strategy!.matrix['suite']!.flatMap((suite) => select([suite], false, edges).files).sort(),
-    select(['quick', 'rest'], false, []).files.toSorted(),
-  );
+test('the scheduled jobs run the long form of each test file once', () => {
+  const { strategy } = workflowJobs('scheduled')['long']!;
+  const names = strategy!.matrix['suites']!.flatMap((suites) => suites.split(' '));
+  assert.deepEqual(names.flatMap((name) => filesOf(name, true)).toSorted(), testFiles());
 });
 
 test('each job that may publish waits for all tests and for the audit, and uses no stored secret', () => {

@@ -4,10 +4,10 @@ import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 
-import { mustRun, removeFolder, temporaryFolder } from '../../test/support/process.ts';
-import type { TestRun } from './test-run.ts';
+import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
+import type { TestRun } from '../../../scripts/tests/test-run.ts';
 
-const runner = new URL('test-run.ts', import.meta.url).href;
+const runner = new URL('../../../scripts/tests/test-run.ts', import.meta.url).href;
 const blockEventLoop = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120_000)';
 
 /** Runs a test file for each source, from a process of its own: inside of another test run, Node's runner skips all files. */
@@ -108,13 +108,13 @@ test('the CPU time of a file includes the programs that it has started', async (
     `import { execFileSync } from 'node:child_process';
      import { test } from 'node:test';
      test('child', (t) => {
-       execFileSync(process.execPath, ['-e', 'while (process.cpuUsage().user + process.cpuUsage().system < 1e6);']);
+       execFileSync(process.execPath, ['-e', 'while (process.cpuUsage().user + process.cpuUsage().system < 1.5e6);']);
        t.diagnostic('a note');
      });`,
   );
   assert.deepEqual(notes, ['a note']);
   const [seconds] = Object.values(costs);
-  // Only Linux reports the time of other processes.
+  // Only Linux reports the time of other processes. It rounds them down, so the child uses more than this.
   assert.ok(seconds! > (process.platform === 'linux' ? 1 : 0), `${seconds} s`);
 });
 

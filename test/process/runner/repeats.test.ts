@@ -5,11 +5,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { patienceMs } from '../../test/support/patience.ts';
-import { removeFolder, run, temporaryFolder } from '../../test/support/process.ts';
+import { patienceMs } from '../../support/patience.ts';
+import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
 
-const runner = fileURLToPath(new URL('../run-tests.ts', import.meta.url));
-const urlOf = (path: string): string => JSON.stringify(new URL(`../../test/${path}`, import.meta.url).href);
+const runner = fileURLToPath(new URL('../../../scripts/run-tests.ts', import.meta.url));
+const urlOf = (path: string): string => JSON.stringify(new URL(`../../${path}`, import.meta.url).href);
 
 const header = `
   import assert from 'node:assert/strict';

@@ -1,0 +1,35 @@
+// The table at the end of CI.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { removeFolder, temporaryFolder } from '../../test/support/process.ts';
+import { addToTotals, minutesTable, timesOf } from './totals.ts';
+
+test('two runs add up their counts, and the minutes of each suite', async (t) => {
+  const folder = await temporaryFolder('totals');
+  t.after(() => removeFolder(folder));
+  const add = (costs: Record<string, number>, seconds: number) =>
+    addToTotals(join(folder, 'totals'), {
+      passed: 5,
+      failed: 1,
+      skipped: 2,
+      times: timesOf({ costs, seconds }),
+      wallSeconds: seconds,
+      busySeconds: 2 * seconds,
+    });
+  add({ 'broker/a.test.ts': 30, 'test/clients/old/b.test.ts': 60 }, 120);
+  const totals = add({ 'test/clients/console/c.test.ts': 6, 'test/clients/cli/d.test.ts': 30 }, 60);
+  assert.deepEqual([totals.passed, totals.failed, totals.skipped], [10, 2, 4]);
+  assert.deepEqual(
+    minutesTable(totals)
+      .split('\n')
+      .map((line) => line.split(/ {2,}/).slice(0, 3)),
+    [
+      ['minutes', 'wall', 'CPU'],
+      ['test/clients/console', '0.5', '0.1'],
+      ['test/clients', '1.5', '1.5'],
+      ['unit tests', '1.0', '0.5'],
+      ['the whole machine', '3.0', '6.0'],
+    ],
+  );
+});
