@@ -61,7 +61,7 @@ const changesProcess = /^(?:before|after|beforeEach|afterEach|mock\.\w+)\(/m;
 
 export interface TestJob extends Job {
   readonly files: readonly string[];
-  /** Time, disk and network are simulated, so a failure is a broken guarantee. A hunt that misses its bug is none. */
+  /** Time, disk and network are simulated, so a failure is a broken guarantee. A mutation test that misses its bug is none. */
   readonly isSimulated: boolean;
 }
 

@@ -1,5 +1,5 @@
 /** Bugs that are planted in the planner of replicas and leaderships, to test that the random clusters find them. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 const folder = 'broker/core/balance';
 

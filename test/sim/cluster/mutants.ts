@@ -1,5 +1,5 @@
 /** Bugs that are planted in whole brokers to test that the random runs and the stories find them. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 const sessions = 'broker/host/controller/broker-sessions.ts';
 const life = 'broker/host/membership/broker-lifecycle.ts';

@@ -1,6 +1,6 @@
 // Tests the simulation of the controller: it must find every planted bug.
 
-import { findsEachBug } from '../../support/hunt/mutants.contract.ts';
+import { findsEachBug } from '../../support/mutation/mutants.contract.ts';
 import { mutants } from './mutants.ts';
 
 findsEachBug(import.meta.url, mutants, 2_000);

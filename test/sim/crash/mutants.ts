@@ -3,10 +3,10 @@
  * simulated disk (omitted-call.ts), so it applies to any code above it. All others change a piece of a product file when it is
  * loaded (planted-bug.ts).
  */
-import type { HuntedBug, PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { Mutant, PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 /** Calls of the disk that do nothing for matching paths. */
-export interface OmittedCall extends HuntedBug {
+export interface OmittedCall extends Mutant {
   readonly omits: 'sync' | 'syncDirectory' | 'remove';
   readonly path: RegExp;
 }

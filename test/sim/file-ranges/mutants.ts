@@ -1,5 +1,5 @@
 /** Bugs that are planted in ranges of files, and in the trust in their verification. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 const ranges = 'broker/log/segment/segment-ranges.ts';
 const spans = 'broker/log/segment/verified-spans.ts';

@@ -1,5 +1,5 @@
 /** Bugs of folds that are planted in the brokers to test that the simulation finds them. Without `words`, random faults must find them. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {

@@ -6,7 +6,7 @@ import { quickCleanup, stories } from './stories.ts';
 
 for (const [title, story] of Object.entries(stories)) scenarioWith(...quickCleanup)(title, story);
 
-test('each story has a name of its own, by which a hunt finds it', () => {
+test('each story has a name of its own, by which a mutation test finds it', () => {
   const names = Object.values(stories).map(({ name }) => name);
   assert.equal(new Set(names).size, names.length);
 });

@@ -1,7 +1,7 @@
 // Bugs that are planted in the group coordinator to test that the simulation finds them. Each one changes one piece of code of one
 // file when the file is loaded (planted-bug.ts).
 
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {

@@ -54,7 +54,7 @@ export class MirrorSide extends ScriptedCluster {
     return replica?.leader === undefined ? undefined : replica;
   }
 
-  /** Polls a condition. If it stays false, the story fails with `what` as a check, so a hunt can expect that message. */
+  /** Polls a condition. If it stays false, the story fails with `what` as a check, so a mutation test can expect that message. */
   async eventually(
     what: string,
     isTrue: () => boolean | Promise<boolean>,

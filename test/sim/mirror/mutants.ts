@@ -2,7 +2,7 @@
  * The bugs that are planted in the stories of mirrors. The first ones break an invariant. The others are faults that the mirrors of other
  * products have had, or could have. The bugs of cuts and of folds have their own files.
  */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 import { cutBugs } from './cut/cut-bugs.ts';
 import { foldBugs } from './fold/fold-bugs.ts';
 

@@ -57,24 +57,24 @@ export class TwoClusters {
 
 export type MirrorStory = (clusters: TwoClusters) => Promise<void>;
 
-/** By title, the stories of the test files that a hunt has loaded. Undefined outside of a hunt. */
-let huntedStories: Map<string, (seed: number) => Promise<void>> | undefined;
+/** By title, the stories of the test files that a mutation test has loaded. Undefined outside of a mutation test. */
+let loadedStories: Map<string, (seed: number) => Promise<void>> | undefined;
 
 /** From now on, `mirrorStory` declares no tests. It adds its stories to the result. */
 export function collectStories(): ReadonlyMap<string, (seed: number) => Promise<void>> {
-  return (huntedStories ??= new Map());
+  return (loadedStories ??= new Map());
 }
 
 /** Declares a test. Each cluster has one broker, unless `options` says otherwise. */
 export function mirrorStory(title: string, story: MirrorStory, options?: TwoClustersOptions): void {
-  if (huntedStories !== undefined)
-    return void huntedStories.set(title, (seed) => playMirrorStory(seed, story, options));
+  if (loadedStories !== undefined)
+    return void loadedStories.set(title, (seed) => playMirrorStory(seed, story, options));
   const first = seedOfRun(1);
   for (let seed = first; seed < first + seedCount(1); seed++)
     test(`${title} (seed ${seed})`, () => playMirrorStory(seed, story, options));
 }
 
-/** Runs a story outside of a test, as a hunt does. */
+/** Runs a story outside of a test, as a mutation test does. */
 export function playMirrorStory(
   seed: number,
   story: MirrorStory,

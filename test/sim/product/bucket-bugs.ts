@@ -1,5 +1,5 @@
 /** Bugs that are planted in tiered topics. The first six break the invariants of docs/internals/object-storage.md, in their order. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 /** Bugs with the same words and seed share their control run. */
 const words = ['tiered', 'transactions', 'flipped bits', 'outage', 'kill', 'harmed object', 'delete records'];

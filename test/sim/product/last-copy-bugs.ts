@@ -1,5 +1,5 @@
 /** Bugs that destroy or skip a record where two features meet. Each brings back a fault that the product has had, or destroys what it must keep. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 import { atTarget, loseLeader, noDemotions } from './setup.ts';
 
 const restore = 'restore the newest point';

@@ -1,5 +1,5 @@
 /** Bugs that break the invariants of mirrors. The stories in test/sim/mirror find further ones, and are much shorter. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 export const mirrorBugs: readonly PlantedBug[] = [
   {

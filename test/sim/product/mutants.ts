@@ -1,5 +1,5 @@
 /** The bugs that are planted in the whole product, by feature. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 import { bucketBugs } from './bucket-bugs.ts';
 import { lastCopyBugs } from './last-copy-bugs.ts';
 import { mirrorBugs } from './mirror-bugs.ts';

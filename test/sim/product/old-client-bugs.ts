@@ -1,5 +1,5 @@
 /** Bugs that are planted in the conversion of records for old clients. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 /** Bugs with the same words and seed share their control run. */
 const words = ['old clients', 'transactions'];

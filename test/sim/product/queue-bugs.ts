@@ -2,7 +2,7 @@
  * Bugs that are planted in share groups to test that the simulation finds them. The numbers are those of the invariants. Each bug
  * gets past the assertions of the product, so that it tests a check of the simulation. `../share-stories/assertions` tests the assertions.
  */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 const tracker = 'broker/features/share-groups/rules/partition/delivery-tracker.ts';
 const stateMachine = 'broker/features/share-groups/rules/state/state-machine.ts';

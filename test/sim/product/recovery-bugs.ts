@@ -1,5 +1,5 @@
 /** Bugs that are planted in elections with loss and in restores. Each one breaks a rule of the ledger. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 import { loseLeader } from './setup.ts';
 
 const election = ['tiered', loseLeader];

@@ -1,5 +1,5 @@
 /** Bugs that are planted in the schema registry: at least one for each invariant of docs/internals/registry.md, and for the jumps of ids. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 import { loseLeader } from './setup.ts';
 
 /** Bugs with the same words and seed share their control run. */

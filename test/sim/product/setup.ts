@@ -129,7 +129,7 @@ export interface Setup {
   readonly hasFewCopies: boolean;
   /** The records of `orders` are the jobs of a share group, here or in the source cluster of a mirror. */
   readonly hasJobs: boolean;
-  /** The words of a hunt. Empty if the seed has chosen. */
+  /** The words of a mutation test. Empty if the seed has chosen. */
   readonly words: readonly string[];
   /** The words that the seed has drawn together, besides its single choices. */
   readonly plot: readonly string[];
@@ -150,7 +150,7 @@ export const allFeatures: readonly Feature[] = [
   noDemotions,
 ];
 
-/** The word of a hunt for a fault or an action in the target cluster of a mirror. */
+/** The word of a mutation test for a fault or an action in the target cluster of a mirror. */
 export const atTarget = (name: string): string => `target: ${name}`;
 
 /** The situation that a run counts when it begins to use a feature or an action, and when a fault has struck. */

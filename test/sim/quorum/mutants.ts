@@ -1,5 +1,5 @@
 /** Bugs that are planted around the log of the quorum to test that the simulation finds them. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {

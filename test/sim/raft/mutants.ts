@@ -1,5 +1,5 @@
 /** Bugs that are planted in the quorum to test that the simulation finds them. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 const node = 'broker/core/raft/raft-node.ts';
 

@@ -47,7 +47,7 @@ export const scenarioWith =
       test(`${title} (seed ${seed})`, () => play(seed, story, settings));
   };
 
-/** Runs a story outside of a test, as a hunt does. */
+/** Runs a story outside of a test, as a mutation test does. */
 export function play(
   seed: number,
   story: Story,

@@ -1,5 +1,5 @@
 /** Bugs that are planted in the care for sick brokers, to test that the checks of the stories find them. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 const health = 'broker/core/health';
 

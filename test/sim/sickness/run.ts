@@ -1,5 +1,5 @@
 /** One run: a healthy cluster, its trouble, the cure and the return. Most checks follow at the end, so that a run shows all its problems. */
-import type { Trial } from '../../support/hunt/simulation-process.ts';
+import type { Trial } from '../../support/mutation/simulation-process.ts';
 import { Violation } from '../../support/violation.ts';
 import { SimWorld } from '../world/sim-world.ts';
 import {

@@ -1,5 +1,5 @@
 /** Bugs of transactions that are planted in the brokers of a cluster to test that the simulation finds them. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {

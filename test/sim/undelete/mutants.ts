@@ -1,5 +1,5 @@
 /** Bugs of undelete that are planted to test that the stories find them. */
-import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {

@@ -1,4 +1,4 @@
-/** Stories about deleted topics in a cluster of three. `stories.test.ts` plays all of them, and the hunt for planted bugs some. */
+/** Stories about deleted topics in a cluster of three. `stories.test.ts` plays all of them, and the mutation tests some. */
 import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { storedTopic, storedTopics, type TopicImage } from '../../../broker/core/metadata/topics.ts';

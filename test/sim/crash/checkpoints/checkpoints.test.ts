@@ -1,10 +1,10 @@
-// Runs the histories of hunt.ts. TEST_SCALE multiplies their number.
+// Runs the histories of mutation-run.ts. TEST_SCALE multiplies their number.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scaled } from '../../../support/length.ts';
 import { seedOfRun } from '../../../support/seed.ts';
-import { run } from './hunt.ts';
+import { run } from './mutation-run.ts';
 
 test('no crash loses a record or a producer, with or without the journal', async () => {
   const first = seedOfRun(1);

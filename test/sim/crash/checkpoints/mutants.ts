@@ -1,5 +1,5 @@
 /** Bugs that break the rules of the checkpoint journal and of the producer snapshots. */
-import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../../support/mutation/planted-bug.ts';
 
 const wrongProducers = /the producers are wrong/;
 const lost = /the log is damaged|acknowledged records are lost/;

@@ -1,5 +1,5 @@
 /** Bugs that the random transactional logs must find. */
-import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../../support/mutation/planted-bug.ts';
 
 const index = 'broker/log/segment/transaction-index.ts';
 

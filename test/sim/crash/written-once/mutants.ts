@@ -1,5 +1,5 @@
 /** Bugs that break the rules of broker/log/wal-bypass.ts. */
-import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../../support/mutation/planted-bug.ts';
 
 const lost = /acknowledged records are lost/;
 

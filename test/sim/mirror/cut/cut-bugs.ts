@@ -1,5 +1,5 @@
 /** Bugs of failbacks and recoveries: a cut removes too much or too little, or hides what it removes. */
-import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../../support/mutation/planted-bug.ts';
 
 export const cutBugs: readonly PlantedBug[] = [
   {

@@ -1,5 +1,5 @@
 /** Bugs of a mirror whose source folds a topic or has an order barrier. */
-import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../../support/mutation/planted-bug.ts';
 
 export const foldBugs: readonly PlantedBug[] = [
   {

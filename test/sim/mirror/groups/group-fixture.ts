@@ -112,7 +112,7 @@ export const untilOffset = (
     async () => (await offsetOf(side, groupId, topic)) === offset,
   );
 
-/** Fails with `what` as a check, so that a hunt can expect that message. */
+/** Fails with `what` as a check, so that a mutation test can expect that message. */
 export const expect = (what: string, actual: unknown, expected: unknown): Promise<void> =>
   mustHold(what, () => assert.deepEqual(actual, expected));
 

@@ -1,6 +1,6 @@
 // The faulty API server finds the bugs that are planted in the operator.
 
-import { findsEachBug } from '../../../support/hunt/mutants.contract.ts';
+import { findsEachBug } from '../../../support/mutation/mutants.contract.ts';
 import { mutants } from './mutants.ts';
 
 findsEachBug(import.meta.url, mutants, 200);

@@ -1,7 +1,7 @@
 // Bugs that are planted in the operator, to prove that the faulty API server finds them. Each one replaces a piece of code in one
 // file when that file is loaded (planted-bug.ts).
 
-import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../../support/mutation/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {

@@ -96,7 +96,7 @@ async function actAtSource(fixture: MirrorFixture, name: string): Promise<void> 
   return hindrances[hindrance]!(fixture, act);
 }
 
-/** A hunt gets each action that its words name. */
+/** A mutation test gets each action that its words name. */
 function stepsOf(fixture: MirrorFixture): AdminStep[] {
   const { source, target, setup } = fixture;
   const { prng } = source;

@@ -1,5 +1,5 @@
 /** Bugs that an assertion of the product must find. Those for the checks of the simulation are in `test/sim/product/queue-bugs.ts`. */
-import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
+import type { PlantedBug } from '../../../support/mutation/planted-bug.ts';
 
 const tracker = 'broker/features/share-groups/rules/partition/delivery-tracker.ts';
 const stateMachine = 'broker/features/share-groups/rules/state/state-machine.ts';
