@@ -12,7 +12,7 @@ const sourceFolders = 'common,broker,client,operator,console,cli,scripts,bench';
 export const quick: readonly string[] = [
   `{${sourceFolders}}/**/!(smoke).test.ts`,
   'test/rules/**/*.test.ts',
-  'test/support/{project-files,hunt/planted-bug}.test.ts',
+  'test/support/{project-files,mutation/planted-bug}.test.ts',
   'test/sim/{crash/store-crash-short,product/product-short,undelete/stories,remote/topic-restore}.test.ts',
   'test/sim/{readers/retention,ordering/ordering,stories/near-reads}.test.ts',
   'test/sim/transactions/{txn-machine,txn-shard}.test.ts',
