@@ -135,34 +135,39 @@ bench: build
 bench-report: $(INSTALLED)
 	node bench/write-report.ts
 
-## image: builds a container image: TAG=caudal:dev
+# Stops with a message if the program is missing.
+need = @command -v $(1) >/dev/null || { echo "make $@ needs $(1). Install it, and put it in PATH." >&2; exit 1; }
+
+## image: builds a container image with docker: TAG=caudal:dev
 image: $(INSTALLED)
-	node test/support/programs/images.ts node scripts/image.ts $${TAG:-caudal:dev}
+	$(call need,docker)
+	node scripts/image.ts $${TAG:-caudal:dev}
 
 ## example-image: builds the image of the programs in examples/kubernetes and examples/tutorial
 example-image: $(INSTALLED)
+	$(call need,docker)
 	rm -rf build/example && mkdir -p build/example
 	cp examples/kubernetes/app/* build/example
 	mkdir build/example/tutorial && cp examples/tutorial/*.ts build/example/tutorial
 	npm query '#kafkajs, #@platformatic/kafka, #@platformatic/kafka *' \
 	  | node -p 'JSON.parse(fs.readFileSync(0)).map(({ location }) => location).join("\n")' | tar -cf - -T - | tar -xf - -C build/example
 	echo '{ "type": "module" }' > build/example/package.json
-	node test/support/programs/images.ts docker build --tag $${TAG:-caudal-example:dev} build/example
+	docker build --tag $${TAG:-caudal-example:dev} build/example
 
-# Uses kubectl and helm of this machine, or else those of the tests.
-KUBE_TOOLS = PATH="$$PATH:$$(node test/support/kubernetes/tools.ts)"
 NAMESPACE ?= caudal
 RELEASE ?= caudal
 
-## deploy: installs the chart with the image TAG: NAMESPACE=caudal RELEASE=caudal VALUES="--set a=b"
-deploy: $(INSTALLED)
-	tag=$${TAG:-caudal:dev}; $(KUBE_TOOLS) helm upgrade --install $(RELEASE) helm/caudal \
+## deploy: installs the chart with helm and the image TAG: NAMESPACE=caudal RELEASE=caudal VALUES="--set a=b"
+deploy:
+	$(call need,helm)
+	tag=$${TAG:-caudal:dev}; helm upgrade --install $(RELEASE) helm/caudal \
 	  --namespace $(NAMESPACE) --create-namespace --wait --timeout 5m \
 	  --set-string image.repository=$${tag%:*} --set-string image.tag=$${tag##*:} $(VALUES)
 
 ## undeploy: uninstalls the chart; CRDs and resources with deletionPolicy Retain are kept
-undeploy: $(INSTALLED)
-	$(KUBE_TOOLS) helm uninstall $(RELEASE) --namespace $(NAMESPACE) --wait --ignore-not-found
+undeploy:
+	$(call need,helm)
+	helm uninstall $(RELEASE) --namespace $(NAMESPACE) --wait --ignore-not-found
 
 ## clean: deletes what the build has written
 clean:

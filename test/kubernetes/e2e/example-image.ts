@@ -6,6 +6,7 @@ import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { cached, stampOf } from '../../support/cache.ts';
 import { docker, ensureDocker } from '../../support/programs/docker-engine.ts';
+import { ensureBaseImage } from '../../support/programs/images.ts';
 import { mustRun } from '../../support/process.ts';
 import { root } from '../../support/repository.ts';
 
@@ -27,6 +28,7 @@ export async function exampleImageArchive(): Promise<string> {
   const folder = await cached('e2e-example-image', stamp, async (into) => {
     const engine = await ensureDocker();
     try {
+      await ensureBaseImage();
       const options = { cwd: root, timeoutMs: limitMs };
       await mustRun('make', ['example-image', `TAG=${exampleImage}`], options);
       await docker(['save', '--output', join(into, 'image.tar'), exampleImage], options);
