@@ -2,20 +2,18 @@
  * The releases that today's code must be compatible with. Each has a committed list of its offers in lists/. Its program comes from
  * the git history, with the packages of its own lock file. Today's bundler builds it, which saves the installation of its own tools.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cached, stampOf } from '../../support/cache.ts';
 import { caudalCommand } from '../../support/caudal.ts';
 import { mustRun } from '../../support/process.ts';
 import { root } from '../../support/repository.ts';
-import type { Offer, Offers } from './offers/offer.ts';
+import { type OfferList, readLists } from './offers/lists.ts';
 
-export interface Release {
+export interface Release extends OfferList {
   /** The first eight digits of the commit. */
   readonly name: string;
-  readonly commit: string;
-  readonly offers: Offers;
 }
 
 export interface Build {
@@ -35,25 +33,9 @@ const threadEntries = {
   'dist/schema-thread.js': 'broker/os/schema-checks/thread-main.ts',
 };
 
-/** The first line of a list is the commit. Each other line is one offer. */
-export const listText = ({ commit, offers }: Omit<Release, 'name'>): string =>
-  [commit, ...[...offers].sort(([a], [b]) => (a < b ? -1 : 1))]
-    .map((line) => `${JSON.stringify(line)}\n`)
-    .join('');
-
 /** Oldest first. */
-export function releases(): readonly Release[] {
-  return readdirSync(listsFolder)
-    .sort()
-    .map((file) => {
-      const lines = readFileSync(join(listsFolder, file), 'utf8').trimEnd().split('\n');
-      const [commit, ...offers] = lines.map((line): unknown => JSON.parse(line)) as [
-        string,
-        ...[string, Offer][],
-      ];
-      return { name: commit.slice(0, 8), commit, offers: new Map(offers) };
-    });
-}
+export const releases = (): readonly Release[] =>
+  readLists(listsFolder).map((list) => ({ ...list, name: list.commit.slice(0, 8) }));
 
 /** Installs the packages that `code` needs. A release lists those that its own build would bundle among its tools, as devDependencies. */
 async function installPackages(folder: string, code: string): Promise<void> {
@@ -83,9 +65,13 @@ async function bundle(folder: string): Promise<string> {
     if (existsSync(entry))
       built.push(await build({ ...options, input: entry, output: { file: join(folder, file) } }));
   }
-  return built
+  const code = built
     .flatMap(({ output }) => output.map((file) => (file.type === 'chunk' ? file.code : '')))
     .join('');
+  for (const [, file] of code.matchAll(/"([\w-]+-thread\.js)"/g))
+    if (!existsSync(join(folder, 'dist', file!)))
+      throw new Error(`the release starts a thread from ${file}; add its source to threadEntries`);
+  return code;
 }
 
 export async function buildOf(commit: string): Promise<Build> {
