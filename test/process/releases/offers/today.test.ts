@@ -24,6 +24,7 @@ const firstOffers: Readonly<Record<number, readonly string[]>> = {
     'resource v1alpha1/Schema',
   ],
   5: ['command caudal kept list', 'setting broker log.wal.bypass.bytes'],
+  6: ['command caudal repair partition', 'json caudal broker list: ', 'setting broker broker.demoted'],
 };
 
 for (const [at, release] of releases().entries())
