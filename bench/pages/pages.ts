@@ -10,7 +10,7 @@ import { leaderOf } from '../figures.ts';
 import { type StoredResults, committedSides, reportOf, shownResults } from '../kept-results.ts';
 import { withBlocks } from './blocks.ts';
 import { citedLeads, headlines, tables } from './selection.ts';
-import { sizingTable } from './sizing.ts';
+import { sizingExample, sizingTable } from './sizing.ts';
 import { type Figures, figureOf, figuresOf, figureTable, headlineTable, kafkaLeadList } from './tables.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -38,7 +38,7 @@ export async function generatedFiles(kept: StoredResults): Promise<Map<string, s
   checkLeads(figures);
   const pages = {
     'README.md': { headlines: headlineTable(figures, headlines) },
-    'docs/operate/production.md': { sizing: sizingTable(figures) },
+    'docs/operate/production.md': { sizing: sizingTable(figures), 'sizing-example': sizingExample(figures) },
     'docs/operate/performance.md': userBlocks(kept, figures),
     'docs/internals/benchmarks.md': { results: reportOf(committedSides, kept) },
   };

@@ -64,7 +64,7 @@ test('each supported scenario that was chosen for this run has run and passed', 
 });
 
 // This test uses no result of the run. Only the long form confirms each "yes" of the table.
-test('the table in docs/develop/clients.md has the pinned versions, and claims what columns.ts declares as supported', async () => {
+test('the table in docs/reference/client-details.md has the pinned versions, and claims what columns.ts declares as supported', async () => {
   const declared = new Outcomes();
   for (const { column, scenario } of supported) declared.set(column, scenario.title, 'yes');
   assert.equal(

@@ -9,7 +9,7 @@ import { releases } from './releases.ts';
 
 const page = 'docs/operate/upgrades.md';
 /** Oldest first. There is no rollback to the first release. */
-const sections = [page, 'docs/operate/upgrades-from-0-1.md']
+const sections = [page, 'docs/reference/older-releases.md']
   .flatMap((path) => readFileSync(join(root, path), 'utf8').split('\n### Back to ').slice(1))
   .toReversed();
 const targets = releases().slice(1);

@@ -1,4 +1,4 @@
-/** The page of defaults for production shows the defaults of the settings tables. */
+/** The page about production shows the defaults of the settings tables. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,8 +16,8 @@ function defaultCell(settingCell: string): string {
   return definition.default === null || definition.default === '' ? 'none' : `\`${definition.default}\``;
 }
 
-test('each default on the page of defaults is that of its setting', () => {
-  const rows = tableRowsOf(readFileSync(join(root, 'docs/operate/defaults.md'), 'utf8'), 'Setting');
+test('each default on the page about production is that of its setting', () => {
+  const rows = tableRowsOf(readFileSync(join(root, 'docs/operate/production.md'), 'utf8'), 'Setting');
   assert.deepEqual(
     rows.map(([setting, shown]) => [setting, shown]),
     rows.map(([setting]) => [setting, defaultCell(setting!)]),

@@ -39,7 +39,7 @@ test('the README links to the index, and the index to each page of the manual', 
 });
 
 test('each page and heading that a message, the chart, an example or a comment names exists', () => {
-  const text = `${index}#start ${index}#gone (see docs/gone.md) https://example.org/docs/other.md`;
+  const text = `${index}#reference ${index}#gone (see docs/gone.md) https://example.org/docs/other.md`;
   assert.deepEqual(deadMentions({ path: 'a.ts', text }), [`a.ts: ${index}#gone`, 'a.ts: docs/gone.md']);
   // The tests of rules invent pages, and the tests of releases read the pages of older trees.
   const checked = files.filter(({ path }) => !/^test\/(?:rules|process\/releases)\//.test(path));

@@ -1,5 +1,5 @@
 /**
- * The table of clients and scenarios in docs/develop/clients.md, between two markers. A cell is `yes`, the number of a reason why
+ * The table of clients and scenarios in docs/reference/client-details.md, between two markers. A cell is `yes`, the number of a reason why
  * the client does not support the scenario, or `FAILS`, which must never be committed.
  */
 import { readFile, writeFile } from 'node:fs/promises';
@@ -12,7 +12,7 @@ import { scenarios } from './scenarios.ts';
 
 export type Outcome = 'yes' | 'FAILS';
 
-const page = pagePath('develop/clients.md');
+const page = pagePath('reference/client-details.md');
 const root = join(pythonDrivers, '../../../../..');
 const begin = '<!-- clients: test/clients/conformance/matrix.test.ts -->';
 const end = '<!-- end of clients -->';
