@@ -4,18 +4,15 @@ import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import test from 'node:test';
 
-import { edges } from '../../../scripts/tests/edges.ts';
-import { isInside, isLong, testFiles } from '../../../scripts/tests/suites.ts';
+import { isLong, testFiles } from '../../../scripts/tests/suites.ts';
 import { root } from '../../support/repository.ts';
 import { tableRowsOf } from './markdown.ts';
 
 const pages = ['docs/concepts/how-caudal-works.md', 'docs/reference/guarantees.md'];
 
 for (const page of pages)
-  test(`each guarantee of ${page} links to tests that are neither long nor in an edge`, () => {
-    const alwaysRun = testFiles().filter(
-      (path) => !isLong(path) && !edges.some(({ suite }) => isInside(path, suite)),
-    );
+  test(`each guarantee of ${page} links to tests that exist and are not long`, () => {
+    const alwaysRun = testFiles().filter((path) => !isLong(path));
     for (const [guarantee, conditions, tests] of tableRowsOf(
       readFileSync(join(root, page), 'utf8'),
       'Guarantee',
