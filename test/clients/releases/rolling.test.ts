@@ -1,7 +1,7 @@
 /**
- * Three brokers of the newest release are replaced by today's, one at a time, and then the other way round. Meanwhile librdkafka writes
- * plain records, and transactions into a compacted topic. No acknowledged record is lost or doubled, and all replicas serve the same.
- * A queue goes on after each step.
+ * Three brokers of the newest release are replaced by today's, one at a time. Meanwhile librdkafka writes plain records, and transactions
+ * into a compacted topic. No acknowledged record is lost or doubled, and all replicas serve the same. A queue goes on after each step.
+ * The long form also rolls back. In CI, test/process/releases/rollback.test.ts does that without load.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -9,6 +9,7 @@ import { librdkafka } from '../../clients/chaos/fleet.ts';
 import { ClusterLoad } from '../../clients/cluster/load.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { thisMachine } from '../../support/caudal.ts';
+import { isLongForm } from '../../support/length.ts';
 import { fillQueue, QueueWorker } from '../../support/queue.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
@@ -27,7 +28,7 @@ const settings = {
   'transaction.state.log.num.partitions': '3',
   'share.coordinator.state.topic.num.partitions': '1',
 };
-const title = `a cluster under load rolls from ${release.name} to today's code and back`;
+const title = `a cluster under load rolls from ${release.name} to today's code${isLongForm ? ' and back' : ''}`;
 
 /** Accepts the next record of the queue, and returns its value with its delivery count. */
 async function nextJob({ bootstrap }: CaudalCluster): Promise<string> {
@@ -48,7 +49,7 @@ test(title, { skip }, async (context) => {
   await fillQueue(load.client, 'jobs', { values: ['a', 'b', 'c', 'd', 'e', 'f', 'g'] });
   const jobs = [await nextJob(cluster)];
 
-  for (const { program } of [today, old]) {
+  for (const { program } of isLongForm ? [today, old] : [today]) {
     await ledger.start();
     for (const [id, broker] of cluster.brokers) {
       await load.untilWhole();
@@ -68,7 +69,8 @@ test(title, { skip }, async (context) => {
 
   const { anomalies, records } = await load.finish();
   await mustHold(title, () => assert.deepEqual(anomalies, []));
-  await mustHold(title, () => assert.equal(jobs.join(' '), 'a#1 b#1 c#1 d#1 e#1 f#1 g#1'));
+  const expectedJobs = isLongForm ? 'a#1 b#1 c#1 d#1 e#1 f#1 g#1' : 'a#1 b#1 c#1 d#1';
+  await mustHold(title, () => assert.equal(jobs.join(' '), expectedJobs));
   context.diagnostic(`${records} plain records, ${ledger.committed.length} committed transactions`);
   assert.ok(records > 0);
 });

@@ -1,6 +1,6 @@
 /**
  * Release 0.3.0 ignores the checkpoint journal. After a kill, it starts from an old recovery point whose entries have left the write-ahead
- * log. Today's broker then finds a journal that 0.3.0 has left behind.
+ * log. Today's broker then finds a journal that 0.3.0 has left behind. The newest release reads today's journal.
  */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { WireClient } from '../../support/wire/client.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { buildOf, releases } from './releases.ts';
 
-const release = releases().find(({ commit }) => commit.startsWith('27cdbf08'))!;
+const withoutJournal = releases().find(({ name }) => name === '27cdbf08')!;
 const valueBytes = 50_000;
 const walFileBytes = 2 << 20;
 const valueAt = (offset: number): Buffer => Buffer.alloc(valueBytes, `${offset},`);
@@ -42,34 +42,41 @@ function baseOffsetOf({ dataFolder }: CaudalPeer): number {
   return Number(/"topic":"t",.*?"offset":(\d+)/.exec(text)?.[1]);
 }
 
-test('0.3.0 finds all records and producers after a kill with a journal, and the upgrade does too', {
-  skip: await skipWithoutCommit(release),
-  timeout: 5 * patienceMs,
-}, async (context) => {
-  const { program: old } = await buildOf(release.commit);
-  const broker = await startCaudal({
-    settings: { 'log.wal.file.bytes': `${walFileBytes}`, 'log.flush.offset.checkpoint.interval.ms': '1000' },
+for (const release of [withoutJournal, releases().at(-1)!])
+  test(`${release.name} finds all records and producers after a kill with a journal, and the upgrade does too`, {
+    skip: await skipWithoutCommit(release),
+    timeout: 5 * patienceMs,
+  }, async (context) => {
+    const { program: old } = await buildOf(release.commit);
+    const broker = await startCaudal({
+      settings: {
+        'log.wal.file.bytes': `${walFileBytes}`,
+        'log.flush.offset.checkpoint.interval.ms': '1000',
+      },
+    });
+    context.after(() => broker.remove());
+    const today = broker.program;
+    await writeUpTo(broker, 0, 1);
+    await untilPasses(() => assert.equal(baseOffsetOf(broker), 1));
+    let end = 400;
+    await writeUpTo(broker, 1, end);
+    await broker.kill();
+    const walBytes = walFileBytes * readdirSync(join(broker.dataFolder, 'wal')).length;
+    assert.ok(
+      (end - baseOffsetOf(broker)) * valueBytes > walBytes,
+      'the write-ahead log lacks later records',
+    );
+    assert.ok(existsSync(join(broker.dataFolder, 'caudal-recovery-journal')));
+    for (const [program, ending] of [
+      [old, 'kill'],
+      [today, 'stop'],
+      [old, 'stop'],
+      [today, 'stop'],
+    ] as const) {
+      broker.program = program;
+      await broker.start();
+      await writeUpTo(broker, end, end + 5);
+      end += 5;
+      await broker[ending]();
+    }
   });
-  context.after(() => broker.remove());
-  const today = broker.program;
-  await writeUpTo(broker, 0, 1);
-  await untilPasses(() => assert.equal(baseOffsetOf(broker), 1));
-  let end = 400;
-  await writeUpTo(broker, 1, end);
-  await broker.kill();
-  const walBytes = walFileBytes * readdirSync(join(broker.dataFolder, 'wal')).length;
-  assert.ok((end - baseOffsetOf(broker)) * valueBytes > walBytes, 'the write-ahead log lacks later records');
-  assert.ok(existsSync(join(broker.dataFolder, 'caudal-recovery-journal')));
-  for (const [program, ending] of [
-    [old, 'kill'],
-    [today, 'stop'],
-    [old, 'stop'],
-    [today, 'stop'],
-  ] as const) {
-    broker.program = program;
-    await broker.start();
-    await writeUpTo(broker, end, end + 5);
-    end += 5;
-    await broker[ending]();
-  }
-});

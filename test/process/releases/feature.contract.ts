@@ -1,12 +1,12 @@
 /** Tests of one feature on a single broker: a release writes, today's code goes on, and the newest release takes the folder back. */
-import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import type { Cluster } from '../../../client/cluster.ts';
 import { type CaudalOptions, type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
-import { buildOf, type Release, releases, today } from './releases.ts';
+import { upgradesWith } from './pairs.ts';
+import { buildOf, type Release, today } from './releases.ts';
 import { quickSettings } from './sample-data.ts';
 
 export interface BrokerWithClient {
@@ -39,14 +39,13 @@ export async function startWithClient(
   return { broker, client };
 }
 
-/** Defines a test for each release that has `offer`. */
+/** Defines a test for each release that `upgradesWith` chooses for `offer`. */
 export async function testEachRelease(
   title: string,
   { offer, ...options }: CaudalOptions & { readonly offer: string },
   body: (fixture: ReleaseFixture) => Promise<void>,
 ): Promise<void> {
-  const all = releases().filter(({ offers }) => offers.has(offer));
-  assert.notEqual(all.length, 0, `no release has ${offer}`);
+  const all = upgradesWith(offer);
   for (const release of all)
     test(`${release.name}: ${title}`, { skip: await skipWithoutCommit(release) }, async (context) => {
       const { program } = await buildOf(release.commit);

@@ -1,5 +1,5 @@
-// The controller of release 0.3.0, from the git history, makes clusters in the simulated Kubernetes. Today's controller then takes over.
-// It changes no object, except for the image and the variable that the brokers get with their rolling restart.
+// The controller of a release, from the git history, makes clusters in the simulated Kubernetes. Today's controller then takes over.
+// It changes no object, except for the image, and the variable that the brokers of 0.3.0 get with their rolling restart.
 
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
@@ -15,13 +15,15 @@ import { ClusterFixture, key, type Spec } from '../../sim/operator/cluster-fixtu
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
 import { root } from '../../support/repository.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
-import { releases } from './releases.ts';
+import { upgradesWith } from './pairs.ts';
+import type { Release } from './releases.ts';
 
 type CreateController = typeof createBrokerClusterController;
 
-const release = releases().find(({ name }) => name === '27cdbf08')!;
+/** The test begins with release 0.3.0, the first that has this offer. */
+const tested = upgradesWith('command caudal kept list');
 
-async function releasedController(folder: string): Promise<CreateController> {
+async function releasedController(release: Release, folder: string): Promise<CreateController> {
   const archive = join(folder, 'source.tar');
   await mustRun(
     'git',
@@ -49,11 +51,12 @@ const changingFields: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns all objects but the pods, without the fields that a new image changes. */
-function objectsOf({ kubernetes }: ClusterFixture): unknown {
+function objectsOf({ kubernetes }: ClusterFixture, { offers }: Release): unknown {
+  const knowsVolumesId = offers.has('setting broker caudal.remote.volumes.id');
   const objects = kubernetes.all().filter(({ kind }) => kind !== 'Pod');
   const text = JSON.stringify(Object.fromEntries(objects.map((object) => [kindAndName(object), object])));
   return JSON.parse(text, (field, value: unknown) => {
-    if (field === 'env')
+    if (field === 'env' && !knowsVolumesId)
       return (value as { name: string }[]).filter(({ name }) => name !== names.volumesIdVariable);
     return changingFields.has(field) ? undefined : value;
   });
@@ -91,52 +94,58 @@ const clusters: readonly {
   },
 ];
 
-describe('an upgrade of the operator from 0.3.0', { skip: await skipWithoutCommit(release) }, () => {
-  let folder: string;
-  let createReleased: CreateController;
-  before(async () => {
-    folder = await temporaryFolder('operator');
-    createReleased = await releasedController(folder);
-  });
-  after(() => removeFolder(folder));
+for (const release of tested)
+  describe(`an upgrade of the operator from ${release.name}`, {
+    skip: await skipWithoutCommit(release),
+  }, () => {
+    let folder: string;
+    let createReleased: CreateController;
+    before(async () => {
+      folder = await temporaryFolder('operator');
+      createReleased = await releasedController(release, folder);
+    });
+    after(() => removeFolder(folder));
 
-  for (const { title, spec, inPool = 0 } of clusters)
-    test(`${title}: no object changes, and only a new image restarts each broker once`, async () => {
-      let upgrade!: (defaultImage: string) => void;
-      const fixture = new ClusterFixture(undefined, (deps) => {
-        let running: Controller = createReleased(deps);
-        upgrade = (defaultImage) => {
-          running = createBrokerClusterController({ ...deps, defaultImage });
-        };
-        return { ...createBrokerClusterController(deps), reconcile: (...args) => running.reconcile(...args) };
-      });
-      if (inPool > 0)
-        fixture.kubernetes.create<BrokerPool>(brokerPools, {
-          apiVersion: brokerPools.apiVersion,
-          kind: brokerPools.kind,
-          metadata: { ...key, name: 'large' },
-          spec: { clusterRef: { name: key.name }, replicas: inPool, storage: { size: '20Gi' } },
+    for (const { title, spec, inPool = 0 } of clusters)
+      test(`${title}: no object changes, and only a new image restarts each broker once`, async () => {
+        let upgrade!: (defaultImage: string) => void;
+        const fixture = new ClusterFixture(undefined, (deps) => {
+          let running: Controller = createReleased(deps);
+          upgrade = (defaultImage) => {
+            running = createBrokerClusterController({ ...deps, defaultImage });
+          };
+          return {
+            ...createBrokerClusterController(deps),
+            reconcile: (...args) => running.reconcile(...args),
+          };
         });
-      fixture.create(spec);
-      await fixture.settle();
-      assert.match(fixture.condition('Ready'), /^True/);
-      const objects = objectsOf(fixture);
-      const { starts } = fixture.brokers;
-      const eventCount = fixture.events.recorded.length;
-      for (const [image, restarts] of [
-        ['caudal:1', 0],
-        ['caudal:2', fixture.cluster.spec.replicas + inPool],
-      ] as const) {
-        upgrade(image);
-        await fixture.run(300);
+        if (inPool > 0)
+          fixture.kubernetes.create<BrokerPool>(brokerPools, {
+            apiVersion: brokerPools.apiVersion,
+            kind: brokerPools.kind,
+            metadata: { ...key, name: 'large' },
+            spec: { clusterRef: { name: key.name }, replicas: inPool, storage: { size: '20Gi' } },
+          });
+        fixture.create(spec);
         await fixture.settle();
         assert.match(fixture.condition('Ready'), /^True/);
-        assert.deepEqual(objectsOf(fixture), objects);
-        assert.equal(fixture.brokers.starts - starts, restarts);
-      }
-      assert.deepEqual(
-        fixture.events.recorded.slice(eventCount).filter(({ type }) => type === 'Warning'),
-        [],
-      );
-    });
-});
+        const objects = objectsOf(fixture, release);
+        const { starts } = fixture.brokers;
+        const eventCount = fixture.events.recorded.length;
+        for (const [image, restarts] of [
+          ['caudal:1', 0],
+          ['caudal:2', fixture.cluster.spec.replicas + inPool],
+        ] as const) {
+          upgrade(image);
+          await fixture.run(300);
+          await fixture.settle();
+          assert.match(fixture.condition('Ready'), /^True/);
+          assert.deepEqual(objectsOf(fixture, release), objects);
+          assert.equal(fixture.brokers.starts - starts, restarts);
+        }
+        assert.deepEqual(
+          fixture.events.recorded.slice(eventCount).filter(({ type }) => type === 'Warning'),
+          [],
+        );
+      });
+  });

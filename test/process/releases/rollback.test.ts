@@ -15,6 +15,7 @@ import { type KeptListing, listKept, placeOf } from '../../../client/kept/kept-l
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { foreignClient } from '../../support/foreign-client.ts';
+import { isLongForm } from '../../support/length.ts';
 import { logBytesIn } from '../../support/log-bytes.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
@@ -28,6 +29,7 @@ import { ClusterClient } from '../../support/wire/cluster-client.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { StrictS3 } from '../contract/strict-s3.ts';
 import { type Contents, contentsOf, valuesOf } from './contents.ts';
+import { lastWithout, rollbacksWith } from './pairs.ts';
 import { type Build, buildOf, type Release, releases, today } from './releases.ts';
 import { quickSettings, SampleData, writeValues } from './sample-data.ts';
 
@@ -186,9 +188,12 @@ async function loseRecords(site: ClusterSite, topics: readonly string[]): Promis
   await printed(site, 'restore point');
 }
 
-const knowsKept = ({ offers }: Release): boolean => offers.has('command caudal kept list');
+const keptOffer = 'command caudal kept list';
+const knowsKept = ({ offers }: Release): boolean => offers.has(keptOffer);
 
-for (const older of [releases().findLast((one) => !knowsKept(one))!, release]) {
+const keptTargets = [...(isLongForm ? [lastWithout(keptOffer)] : []), ...rollbacksWith(keptOffer)];
+
+for (const older of keptTargets) {
   const keptTitle = `${older.name} ${knowsKept(older) ? 'serves' : 'ignores'} today's kept records, and the next upgrade finds them again`;
   test(keptTitle, { skip: await skipWithoutCommit(older) }, async (context) => {
     const old = await buildOf(older.commit);

@@ -4,13 +4,14 @@ import { startCaudal } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { assertRecords, LargeWrites, setWalLevel } from '../broker/large-writes.ts';
-import { buildOf, releases } from './releases.ts';
+import { lastWithout, rollbacksWith } from './pairs.ts';
+import { buildOf } from './releases.ts';
 
-const all = releases();
+const offer = 'setting broker log.wal.bypass.bytes';
 const cases = [
-  { release: all.findLast(({ offers }) => !offers.has('setting broker log.wal.bypass.bytes'))!, level: 0 },
-  { release: all.at(-1)!, level: 1 },
-] as const;
+  { release: lastWithout(offer), level: 0 },
+  ...rollbacksWith(offer).map((release) => ({ release, level: 1 })),
+];
 
 for (const { release, level } of cases)
   test(`at the level ${level}, ${release.name} recovers the records that were written once`, {
