@@ -20,7 +20,7 @@ $(INSTALLED): package-lock.json package.json
 	npm ci --loglevel=error
 	@touch $@
 
-dist/caudal.js: $(INSTALLED) $(SOURCES) $(wildcard scripts/build*.ts scripts/licences/*) scripts/late-codecs.ts scripts/source-maps.ts
+dist/caudal.js: $(INSTALLED) $(SOURCES) $(wildcard scripts/build*.ts scripts/licences/*) scripts/source-maps.ts
 	node scripts/build.ts
 
 ## build: installs the packages and bundles the command; then run bin/caudal

@@ -18,9 +18,10 @@ build:
             - broker/**
             - client/**
             - operator/**
+            - console/**
             - cli/**
             - bin/**
-            - scripts/build.ts
+            - scripts/build*.ts
             - scripts/image*.ts
             - image/**
             - Dockerfile

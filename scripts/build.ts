@@ -6,92 +6,14 @@
 
 import { rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { build, type ChunkingContext, type OutputChunk, type Plugin, rolldown } from 'rolldown';
+import { build, type ChunkingContext, type OutputChunk, rolldown } from 'rolldown';
 
 import { writeArchive } from './build-archive.ts';
 import { buildConsole } from './build-console.ts';
 import { writeLibraries } from './build-libraries.ts';
+import { patches, prettyLogsFile } from './build-patches.ts';
 import { buildTesting } from './build-testing.ts';
-import { lateCodecs } from './late-codecs.ts';
 import { mapOptions, mapsFolder, writeMaps } from './source-maps.ts';
-
-/**
- * pino can write to files and threads. It gets a stream here, and these packages would delay each start. They are replaced by classes
- * whose constructors throw an error. Together with `withoutCallers`, this saves about 5 ms of CPU time, or 3 % of a start.
- */
-const pinoOutputs = /^(?:sonic-boom|thread-stream|worker_threads)$/;
-const missing = '\0missing:';
-const withoutUnusedPackages: Plugin = {
-  name: 'without unused packages',
-  resolveId: (source, importer) =>
-    importer?.includes('/node_modules/pino/') === true && pinoOutputs.test(source)
-      ? missing + source
-      : undefined,
-  load: (id) =>
-    id.startsWith(missing)
-      ? `module.exports = new Proxy({}, { get: (_, name) => name === Symbol.hasInstance ? () => false : class { constructor() { throw new Error(\`${id.slice(missing.length)} is not in the bundle: \${String(name)}\`); } } });`
-      : undefined,
-};
-
-/** pino looks up its callers to find such outputs. For that, V8 would search the whole bundle for line ends. */
-const withoutCallers: Plugin = {
-  name: 'without the callers of pino',
-  load: (id) => (id.endsWith('/pino/lib/caller.js') ? 'module.exports = () => [];' : undefined),
-};
-
-/**
- * The Kubernetes client sends its requests with undici, a tenth of the package. We use that client only to read a kubeconfig, and send
- * our requests with `node:https`.
- */
-const noUndici = '\0without undici';
-const withoutUndici: Plugin = {
-  name: 'without undici',
-  resolveId: (source, importer) =>
-    source === 'undici' && importer?.includes('/node_modules/@kubernetes/') === true ? noUndici : undefined,
-  load: (id) =>
-    id === noUndici
-      ? `function missing() { throw new Error('undici is not in the bundle'); } export { missing as fetch, missing as Agent, missing as ProxyAgent };`
-      : undefined,
-};
-
-/** The AWS SDK has a single CommonJS file per package, with all operations. Of its ES modules, only the used ones are bundled. */
-const awsModules: Plugin = {
-  name: 'ES modules of the AWS SDK',
-  resolveId: {
-    filter: { id: /^@(?:aws-sdk|smithy)\/[^/]+$/ },
-    async handler(source, importer) {
-      const found = await this.resolve(source, importer);
-      if (found?.id.endsWith('/dist-cjs/index.js') !== true) return found;
-      return this.resolve(found.id.replace('/dist-cjs/', '/dist-es/'), importer);
-    },
-  },
-};
-
-/** The gRPC exporter of OpenTelemetry has a `require` of its own, which would look for gRPC among the installed packages. */
-const bundledGrpc: Plugin = {
-  name: 'gRPC in the bundle',
-  transform: {
-    filter: { id: /\/@opentelemetry\/otlp-grpc-exporter-base\// },
-    handler: (code) => ({
-      code: code.replaceAll('__require("', 'require("').replace(/^var __require = .*$/m, 'var __require;'),
-      // No line moves, so the source map stays valid.
-      map: null,
-    }),
-  },
-};
-
-/** Only a start in a terminal loads pino-pretty, so it is a file of its own, beside the folder of the chunks. */
-const prettyLogsFile = 'pretty-logs.js';
-const bundledPrettyLogs: Plugin = {
-  name: 'pino-pretty beside the bundle',
-  transform: {
-    filter: { id: /\/common\/telemetry\/logs\.ts$/ },
-    handler: (code) => ({
-      code: code.replace(/require\(['"]pino-pretty['"]\)/, `require('../${prettyLogsFile}')`),
-      map: null,
-    }),
-  },
-};
 
 const commandEntry = join(process.cwd(), 'cli/main.ts');
 const brokerEntry = join(process.cwd(), 'broker/main.ts');
@@ -136,15 +58,7 @@ for (const folder of ['dist', 'build/code-cache', 'build/code-copies', mapsFolde
 const bundler = await rolldown({
   input: { command: commandEntry },
   platform: 'node',
-  plugins: [
-    withoutUnusedPackages,
-    withoutCallers,
-    withoutUndici,
-    awsModules,
-    bundledGrpc,
-    bundledPrettyLogs,
-    lateCodecs(),
-  ],
+  plugins: patches(),
   preserveEntrySignatures: false,
 });
 const { output } = await bundler.generate({

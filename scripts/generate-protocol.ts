@@ -29,7 +29,7 @@ function registry(entries: readonly SchemaFile[]): string {
   return lines.join('\n');
 }
 
-export interface SchemaFile {
+interface SchemaFile {
   readonly schema: Schema;
   /** The path of the schema in the repository. */
   readonly source: string;
@@ -40,7 +40,7 @@ export interface SchemaFile {
 }
 
 /** Parses all schemas. Throws if two APIs have the same key. */
-export function readSchemas(): SchemaFile[] {
+function readSchemas(): SchemaFile[] {
   const files: SchemaFile[] = [];
   const namesByKey = new Map<number | undefined, string>();
   for (const kind of ['api', 'record', 'own', 'own-record'] as const) {

@@ -61,10 +61,7 @@ export function exportedName(schema: Schema): string {
   return camel(schema.name) + (schema.kind === 'api' ? 'Api' : 'Schema');
 }
 
-/** Returns the code for a field of that object, such as `readRequest`. `ownFunction` is the generated function that does its work. */
-type CodecField = (field: string, ownFunction: string) => string;
-
-function apiTable(schema: Schema, codecField: CodecField): string[] {
+function apiTable(schema: Schema): string[] {
   const request = schema.messages[0]!;
   const flexible = request.flexible?.from ?? 'Infinity';
   const name = schema.name;
@@ -77,16 +74,16 @@ function apiTable(schema: Schema, codecField: CodecField): string[] {
     `  maxVersion: ${request.versions.to},`,
     `  stableVersion: ${schema.stable ?? request.versions.to},`,
     `  flexibleVersion: ${flexible},`,
-    codecField('readRequest', `read${name}Request`),
-    codecField('writeRequest', `write${name}Request`),
-    codecField('readResponse', `read${name}Response`),
-    codecField('writeResponse', `write${name}Response`),
+    `  readRequest: read${name}Request,`,
+    `  writeRequest: write${name}Request,`,
+    `  readResponse: read${name}Response,`,
+    `  writeResponse: write${name}Response,`,
     '};',
     '',
   ];
 }
 
-function recordTable(schema: Schema, codecField: CodecField): string[] {
+function recordTable(schema: Schema): string[] {
   const value = schema.messages[0]!;
   return [
     `export const ${exportedName(schema)}: RecordSchema<${schema.name}> = {`,
@@ -94,35 +91,25 @@ function recordTable(schema: Schema, codecField: CodecField): string[] {
     ...(schema.key === undefined ? [] : [`  typeId: ${schema.key},`]),
     `  minVersion: ${value.versions.from},`,
     `  maxVersion: ${value.versions.to},`,
-    codecField('read', `read${schema.name}`),
-    codecField('write', `write${schema.name}`),
+    `  read: read${schema.name},`,
+    `  write: write${schema.name},`,
     '};',
     '',
   ];
 }
 
-/**
- * The text of the generated file of one schema. `source` is its path, for the header.
- *
- * With `loader`, the result is the late form for the bundle (scripts/late-codecs.ts). Its API or record does not name the functions
- * of its own file, so the bundler drops them. It calls those that `lateCodecs()` of the module `loader` returns.
- */
-export function generate(schema: Schema, source: string, loader?: string): string {
-  const codecField: CodecField = (field, ownFunction) =>
-    loader === undefined
-      ? `  ${field}: ${ownFunction},`
-      : `  ${field}: (...args) => lateCodecs().${exportedName(schema)}.${field}(...args),`;
+/** The text of the generated file of one schema. `source` is its path, for the header. */
+export function generate(schema: Schema, source: string): string {
   const body: string[] = [];
   for (const message of schema.messages) {
     const name = schema.name + suffix[message.kind];
     emitStructure({ prefix: name, message, out: body }, name, message.fields, false);
   }
-  body.push(...(schema.kind === 'api' ? apiTable(schema, codecField) : recordTable(schema, codecField)));
+  body.push(...(schema.kind === 'api' ? apiTable(schema) : recordTable(schema)));
   const text = body.join('\n');
   const up = schema.kind === 'api' ? '..' : '../..';
   const has = (word: string): boolean => new RegExp(`\\b${word}\\b`).test(text);
   const imports: string[] = [];
-  if (loader !== undefined) imports.push(`import { lateCodecs } from ${JSON.stringify(loader)};`);
   if (has('Uuid')) imports.push(`import type { Uuid } from '${up}/../base/brand.ts';`);
   if (/: Long\b/.test(text)) imports.push(`import type { Long } from '${up}/../base/long.ts';`);
   if (has('zeroUuid')) imports.push(`import { zeroUuid } from '${up}/../base/uuid.ts';`);

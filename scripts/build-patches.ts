@@ -1,0 +1,85 @@
+/**
+ * The changes that the build makes to the code that it bundles. A new version of a library can move or reword what a patch looks for.
+ * So a patch that changes nothing fails the build.
+ */
+import type { Plugin } from 'rolldown';
+
+/** The hooks call `applied` when they change something. */
+function patch(name: string, hooks: (applied: () => void) => Omit<Plugin, 'name' | 'buildEnd'>): Plugin {
+  let isApplied = false;
+  return {
+    name,
+    ...hooks(() => (isApplied = true)),
+    buildEnd(error) {
+      if (error === undefined && !isApplied)
+        throw new Error(`the patch "${name}" has changed nothing. Adapt it in scripts/build-patches.ts`);
+    },
+  };
+}
+
+/** Replaces each `find` in the matching files. It must move no line, so that the source map stays valid. */
+const textPatch = (name: string, files: RegExp, find: string, replacement: string): Plugin =>
+  patch(name, (applied) => ({
+    transform: {
+      filter: { id: files, code: find },
+      handler(code) {
+        applied();
+        return { code: code.replaceAll(find, replacement), map: null };
+      },
+    },
+  }));
+
+/**
+ * The Kubernetes client sends its requests with undici, a tenth of the package. We use that client only to read a kubeconfig, and send
+ * our requests with `node:https`.
+ */
+function withoutUndici(): Plugin {
+  const stub = '\0without undici';
+  return patch('without undici', (applied) => ({
+    resolveId(source, importer) {
+      if (source !== 'undici' || importer?.includes('/node_modules/@kubernetes/') !== true) return undefined;
+      applied();
+      return stub;
+    },
+    load: (id) =>
+      id === stub
+        ? `function missing() { throw new Error('undici is not in the bundle'); } export { missing as fetch, missing as Agent, missing as ProxyAgent };`
+        : undefined,
+  }));
+}
+
+/**
+ * The AWS SDK has a single CommonJS file per package, with all operations. Of its ES modules, only the used ones are bundled.
+ * That keeps the package within its limit of size.
+ */
+const awsModules = (): Plugin =>
+  patch('ES modules of the AWS SDK', (applied) => ({
+    resolveId: {
+      filter: { id: /^@(?:aws-sdk|smithy)\/[^/]+$/ },
+      async handler(source, importer) {
+        const found = await this.resolve(source, importer);
+        if (found?.id.endsWith('/dist-cjs/index.js') !== true) return found;
+        const modules = await this.resolve(found.id.replace('/dist-cjs/', '/dist-es/'), importer);
+        if (modules === null) throw new Error(`${source} has no ES modules in dist-es`);
+        applied();
+        return modules;
+      },
+    },
+  }));
+
+/** The gRPC exporter of OpenTelemetry has a `require` of its own, which would look for gRPC among the installed packages. */
+const bundledGrpc = (): Plugin =>
+  textPatch('gRPC in the bundle', /\/@opentelemetry\/otlp-grpc-exporter-base\//, '__require(', 'require(');
+
+/** Only a start in a terminal loads pino-pretty, so it is a file of its own, beside the folder of the chunks. */
+export const prettyLogsFile = 'pretty-logs.js';
+const bundledPrettyLogs = (): Plugin =>
+  textPatch(
+    'pino-pretty beside the bundle',
+    /\/common\/telemetry\/logs\.ts$/,
+    "require('pino-pretty')",
+    `require('../${prettyLogsFile}')`,
+  );
+
+/** Returns the plugins for one build. */
+export const patches = (): Plugin[] => [withoutUndici(), awsModules(), bundledGrpc(), bundledPrettyLogs()];
