@@ -92,6 +92,7 @@ lint: $(INSTALLED)
 	node bench/write-report.ts --check
 	tsc -p .
 	tsc -p console/web
+	tsc -p bin
 	oxlint --type-aware
 	biome format
 

@@ -44,13 +44,13 @@ function mustRun(file, args, failure) {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   if (status === 0) return;
-  const reason = error ? `${file}: ${error.code}` : stderr.trim().split('\n').slice(0, 3).join('; ');
+  const reason = error ? `${file}: ${error['code']}` : stderr.trim().split('\n').slice(0, 3).join('; ');
   throw new Error(`${failure} (${reason || signal || `exit code ${status}`})`);
 }
 
 function packageOfSystem() {
   if (packages[system] === undefined) throw new Error(`there is no download of Node for ${system}`);
-  if (process.platform === 'linux' && !process.report.getReport().header.glibcVersionRuntime)
+  if (process.platform === 'linux' && !process.report.getReport()['header'].glibcVersionRuntime)
     throw new Error('there is no download of Node for Linux with musl, such as Alpine');
   return packages[system];
 }

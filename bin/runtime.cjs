@@ -33,7 +33,7 @@ function checkSystem() {
 
 function checkedNode(file) {
   const { stdout, error } = require('child_process').spawnSync(file, ['--version'], { encoding: 'utf8' });
-  if (error) throw new Error(`CAUDAL_NODE is ${file}, which does not start (${error.code}). ${advice}`);
+  if (error) throw new Error(`CAUDAL_NODE is ${file}, which does not start (${error['code']}). ${advice}`);
   const version = /^v(\d+\.\d+\.\d+)/.exec(stdout);
   if (version !== null && runsBundle(version[1])) return resolve(file);
   throw new Error(`CAUDAL_NODE is ${file}, which is ${version ? `Node ${version[1]}` : 'not Node'}. ${advice}`);

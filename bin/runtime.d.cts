@@ -6,5 +6,6 @@ export interface CommandLine {
 }
 
 export function commandLine(args: readonly string[]): CommandLine;
+export function mayUseNodeInternals(): boolean;
 export function nodeFile(): string;
 export function installNode(): string;
