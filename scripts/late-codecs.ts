@@ -35,9 +35,11 @@ const whole = '?whole';
 const placeholder = 'requireLateCodecs()';
 
 export function lateCodecs(): Plugin {
-  const late = readSchemas().filter(({ module }) =>
-    lateSchemas.some((pattern) => matchesGlob(module, pattern)),
-  );
+  const schemas = readSchemas();
+  for (const pattern of lateSchemas)
+    if (!schemas.some(({ module }) => matchesGlob(module, pattern)))
+      throw new Error(`no schema matches ${pattern} of scripts/late-codecs.ts`);
+  const late = schemas.filter(({ module }) => lateSchemas.some((pattern) => matchesGlob(module, pattern)));
   const modules = new Map([
     [loaderId, `let loaded; export const lateCodecs = () => (loaded ??= ${placeholder});`],
   ]);

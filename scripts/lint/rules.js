@@ -1,20 +1,11 @@
-// The project's own lint rules. `.oxlintrc.json` says where each applies.
+// The rules for which the linter has no built-in one. `oxlint.config.ts` says where each applies.
 
-/** Code in the pure folders is synchronous, so `async` and `await` are forbidden there. */
-const noAsync = {
-  create: (context) => {
-    const report = (node) =>
-      context.report({ node, message: 'Code in pure folders is synchronous: no async, no await.' });
-    const onFunction = (node) => {
-      if (node.async) report(node);
-    };
-    return {
-      FunctionDeclaration: onFunction,
-      FunctionExpression: onFunction,
-      ArrowFunctionExpression: onFunction,
-      AwaitExpression: report,
-    };
-  },
+/** Forbids `12n` and `BigInt`. */
+const noBigint = {
+  create: (context) => ({
+    'Literal[bigint], Identifier[name="BigInt"]': (node) =>
+      context.report({ node, message: 'Use number for offsets and ids, or Long for a value of a client.' }),
+  }),
 };
 
 const withoutTypes = (node) =>
@@ -39,5 +30,5 @@ const noPackedDeclaration = {
 
 export default {
   meta: { name: 'caudal' },
-  rules: { 'no-async': noAsync, 'no-packed-declaration': noPackedDeclaration },
+  rules: { 'no-bigint': noBigint, 'no-packed-declaration': noPackedDeclaration },
 };

@@ -5,14 +5,23 @@ import { test } from 'node:test';
 import { groupConfigs, topicConfigs } from '../../broker/core/config/config-tables.ts';
 import { helpOf, settingChoices } from '../../console/server/topics/setting-help.ts';
 
+/** The settings whose choices in this table are not those of the brokers. */
+function differences(table: typeof settingChoices): string[] {
+  const settings = [...topicConfigs.values(), ...groupConfigs.values()];
+  const ofBrokers = new Map(
+    settings.flatMap(({ name, valid }) => (valid && 'oneOf' in valid ? [[name, valid.oneOf] as const] : [])),
+  );
+  return [...new Set([...ofBrokers.keys(), ...table.keys()])].filter((name) => {
+    const offered = table.get(name)?.flatMap((choice) => choice.split(','));
+    return new Set(offered).symmetricDifference(new Set(ofBrokers.get(name))).size > 0;
+  });
+}
+
 test('the console knows the choices of each setting of topics and groups', () => {
-  const ofBrokers = [...topicConfigs.values(), ...groupConfigs.values()].flatMap(({ name, valid }) =>
-    valid !== undefined && 'oneOf' in valid ? [[name, new Set(valid.oneOf)] as const] : [],
-  );
-  const ofConsole = [...settingChoices].map(
-    ([name, choices]) => [name, new Set(choices.flatMap((choice) => choice.split(',')))] as const,
-  );
-  assert.deepEqual(new Map(ofConsole), new Map(ofBrokers));
+  assert.deepEqual(differences(new Map(settingChoices).set('cleanup.policy', ['delete'])), [
+    'cleanup.policy',
+  ]);
+  assert.deepEqual(differences(settingChoices), []);
 });
 
 test('a description in HTML, as Apache Kafka sends it, becomes plain text', () => {

@@ -1,25 +1,24 @@
 /**
- * The rules of CONTRIBUTING.md as tests: imports, access to the outside world, sizes, names, headers, links. Each check must find a
- * planted violation and accept valid code. Then it must find nothing in the repository.
+ * The rules of docs/internals/rules.md that the linter cannot check. Each check must find a planted violation and accept valid code.
+ * Then it must find nothing in the repository.
  */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, posix } from 'node:path';
+import { posix } from 'node:path';
 import test from 'node:test';
-import { acceptsAnyError, withoutFixedSeed } from './tidy/assertions.ts';
-import { borrowedHelpers, crowdedFolders, misplacedTests } from './tidy/folders.ts';
-import { importCycles, layers, layerViolations, featureUses } from './tidy/layers.ts';
+import { acceptsAnyError } from './tidy/assertions.ts';
+import { borrowedHelpers, crowdedFolders, misplacedTests, testCodeForUsers } from './tidy/folders.ts';
+import { type Layer, layers, layerViolations, featureUses } from './tidy/layers.ts';
 import { unaskedNodeInternals } from './tidy/node-internals.ts';
-import { isOutsideLayers, isTypeScript, root, type SourceFile, trackedFiles } from '../support/repository.ts';
+import { isOutsideLayers, isTypeScript, type SourceFile, trackedFiles } from '../support/repository.ts';
 import * as shape from './tidy/shape.ts';
 import { blanked, importsOf } from '../support/source-text.ts';
-import { bannedWords, unfinishedWork } from './tidy/words.ts';
 
 const files = trackedFiles();
 const typescript = files.filter(({ path }) => isTypeScript(path));
 const layered = typescript.filter(({ path }) => !isOutsideLayers(path));
+/** These two files spell out what the checks of words and paths forbid. */
+const quoting = ['test/rules/tidy.test.ts', 'test/rules/tidy/shape.ts'];
+const notQuoting = files.filter(({ path }) => !quoting.includes(path));
 
 const assertClean = (check: (file: SourceFile) => string[], over: readonly SourceFile[] = files): void =>
   assert.deepEqual(
@@ -50,65 +49,24 @@ test('`blanked` hides comments and strings, and `importsOf` finds every kind of 
 });
 
 test('each folder imports only what the import table allows', () => {
-  const check = layerViolations;
-  assertFinds(check, 'common/base/x.ts', "import './../port/clock.ts';", "import './assert.ts';");
-  assertFinds(
-    check,
-    'common/protocol/x.ts',
-    "import '../../broker/limits.ts';",
-    "import '../base/assert.ts';",
-  );
-  assertFinds(
-    check,
-    'broker/core/raft/x.ts',
-    "import '../group/x.ts';",
-    "import '../../../common/base/assert.ts';",
-  );
-  assertFinds(check, 'broker/core/group/x.ts', "import '../txn/x.ts';", "import '../metadata/image.ts';");
-  assertFinds(
-    check,
-    'broker/log/x.ts',
-    "import type { X } from 'node:fs';",
-    "import '../../common/port/disk.ts';",
-  );
-  assertFinds(
-    check,
-    'broker/log/x.ts',
-    "import '../core/metadata/image.ts';",
-    "import '../core/partition/isr.ts';",
-  );
-  assertFinds(
-    check,
-    'broker/log/wal/x.ts',
-    "import '../segment.ts';",
-    "import '../../../common/port/disk.ts';",
-  );
-  assertFinds(check, 'broker/log/x.ts', "import '../host/storage.ts';", "import './wal/x.ts';");
-  assertFinds(check, 'broker/server/x.ts', "await import('fastify');", "import '../host/storage.ts';");
-  assertFinds(check, 'broker/os/x.ts', "import '../host/storage.ts';", "import 'node:fs';");
-  assertFinds(check, 'common/base/x.ts', "import './assert';", '');
-  assertFinds(
-    check,
-    'broker/broker.ts',
-    "import './main.ts';",
-    "import './config.ts'; import './limits.ts';",
-  );
-  assertFinds(check, 'broker/host/storage.ts', "import '../broker.ts';", "import '../limits.ts';");
-  assertFinds(
-    check,
-    'broker/host/coordinator/x.ts',
-    "import type { X } from '../transactions/x.ts';",
-    "import '../replication/x.ts';",
-  );
-  assertFinds(
-    check,
-    'broker/host/replication/x.ts',
-    "await import('../kept/x.ts');",
-    "import '../broker-calls.ts';",
-  );
-  assert.notDeepEqual(check({ path: 'broker/host/without-row/x.ts', text: '' }), []);
-  assert.notDeepEqual(check({ path: 'elsewhere/x.ts', text: '' }), []);
-  assertClean(check, layered);
+  for (const [path, forbidden, allowed] of [
+    ['common/base/x.ts', './../port/clock.ts', './assert.ts'],
+    ['common/protocol/x.ts', '../../broker/limits.ts', '../base/assert.ts'],
+    ['broker/core/raft/x.ts', '../group/x.ts', '../../../common/base/assert.ts'],
+    ['broker/core/group/x.ts', '../txn/x.ts', '../metadata/image.ts'],
+    ['broker/log/x.ts', '../core/metadata/image.ts', '../core/partition/isr.ts'],
+    ['broker/log/wal/x.ts', '../segment.ts', '../../../common/port/disk.ts'],
+    ['broker/log/x.ts', '../host/storage.ts', './wal/x.ts'],
+    ['broker/os/x.ts', '../host/storage.ts', 'node:fs'],
+    ['broker/broker.ts', './main.ts', './config.ts'],
+    ['broker/host/storage.ts', '../broker.ts', '../limits.ts'],
+    ['broker/host/coordinator/x.ts', '../transactions/x.ts', '../replication/x.ts'],
+    ['broker/host/replication/x.ts', '../kept/x.ts', '../broker-calls.ts'],
+  ] as const)
+    assertFinds(layerViolations, path, `import '${forbidden}';`, `import '${allowed}';`);
+  assert.notDeepEqual(layerViolations({ path: 'broker/host/without-row/x.ts', text: '' }), []);
+  assert.notDeepEqual(layerViolations({ path: 'elsewhere/x.ts', text: '' }), []);
+  assertClean(layerViolations, layered);
 });
 
 test('only the seams import a feature, and a feature imports only those that it builds on', () => {
@@ -123,48 +81,29 @@ test('only the seams import a feature, and a feature imports only those that it 
     ['features/folds/rules/x.ts', 'features/folds/x.ts', 'core/metadata/x.ts'],
   ] as const)
     assertFinds(layerViolations, `broker/${from}`, importing(from, forbidden), importing(from, allowed));
-  const names = Object.keys(featureUses);
-  for (const [name, uses] of Object.entries(featureUses))
-    for (const used of uses) assert.ok(names.indexOf(used) < names.indexOf(name), `${name} uses ${used}`);
+});
+
+test('a feature builds only on features before it', () => {
+  const usedTooEarly = (table: typeof featureUses): string[] =>
+    Object.values(table).flatMap((uses, at) =>
+      uses.filter((used) => !Object.keys(table).slice(0, at).includes(used)),
+    );
+  assert.deepEqual(usedTooEarly({ a: ['b'], b: ['a'] }), ['b']);
+  assert.deepEqual(usedTooEarly(featureUses), []);
 });
 
 test('the import table has one row per folder, and names only folders with a row', () => {
-  const names = layers.map((layer) => layer.path);
-  assert.equal(new Set(names).size, names.length);
-  for (const layer of layers)
-    for (const name of layer.mayImport)
-      assert.ok(
-        ['common', 'broker', 'operator'].includes(name) || names.includes(name),
-        `${layer.path}: ${name}`,
-      );
-});
-
-test('there are no import cycles', () => {
-  const a = { path: 'x/a.ts', text: "import './b.ts';" };
-  const b = { path: 'x/b.ts', text: "import '../y/c.ts';" };
-  const c = { path: 'y/c.ts', text: "import type { A } from '../x/a.ts';" };
-  assert.deepEqual(importCycles([a, b, c]), ['x/a.ts -> x/b.ts -> y/c.ts -> x/a.ts']);
-  assert.deepEqual(importCycles([a, b, { ...c, text: '' }]), []);
-  assert.deepEqual(importCycles(typescript), []);
-});
-
-test('pure and portable code reaches the outside world only through ports, and uses the terms of Kafka', () => {
-  const check = bannedWords;
-  assertFinds(
-    check,
-    'broker/core/raft/x.ts',
-    'const now = Date.now();',
-    '// Date.now()\nconst date = x.Date;',
-  );
-  assertFinds(check, 'broker/core/raft/x.ts', 'async function f() {}', "const text = 'async';");
-  assertFinds(check, 'broker/features/folds/x.ts', 'setTimeout(f, 1);', 'timers.setTimeout(f, 1);');
-  assertFinds(check, 'broker/log/x.ts', 'Buffer.alloc(1);', 'new Uint8Array(1); await disk.open();');
-  assertFinds(check, 'broker/log/x.ts', 'const hwm = 1;', 'const highWatermark = 1;');
-  assertFinds(check, 'common/base/x.ts', 'const x = 12n;', 'const x = 12;');
-  assertFinds(check, 'common/base/x.ts', 'x = `${Math.random()}`;', 'x = `Math.random()`;');
-  assertFinds(check, 'broker/os/x.ts', 'enum A { B }', 'Date.now(); const enumeration = {};');
-  assertFinds(check, 'test/x.test.ts', 'test.only(f);', 'test(f);');
-  assertClean(check);
+  const wrongNames = (table: readonly Layer[]): string[] => {
+    const names = table.map(({ path }) => path);
+    const known = ['common', 'broker', 'operator', ...names];
+    return [
+      ...names.filter((name, at) => names.indexOf(name) !== at),
+      ...table.flatMap(({ mayImport }) => mayImport).filter((name) => !known.includes(name)),
+    ];
+  };
+  const planted: Layer = { path: 'client', colour: 'real', mayImport: ['gone'] };
+  assert.deepEqual(wrongNames([...layers, planted]), ['client', 'gone']);
+  assert.deepEqual(wrongNames(layers), []);
 });
 
 test('code that uses a private or experimental part of Node asks if it may', () => {
@@ -181,27 +120,13 @@ test('code that uses a private or experimental part of Node asks if it may', () 
 });
 
 test('no file has a mark of unfinished work', () => {
-  assertFinds(unfinishedWork, 'a.ts', `// ${'TO'}DO: later`, '// todos are a word');
-  assertClean(unfinishedWork);
+  assertFinds(shape.unfinishedWork, 'a.yaml', '# TODO: later', '# todos are a word');
+  assertClean(shape.unfinishedWork, notQuoting);
 });
 
-test('files have at most 500 lines or a named exception, a header comment, and a name in kebab-case', () => {
-  assertFinds(shape.tooLong, 'a.ts', 'x\n'.repeat(501), 'x\n'.repeat(500));
-  assertFinds(shape.tooLong, 'a.test.ts', 'x\n'.repeat(501), 'x\n'.repeat(500));
+test('each file has a header comment', () => {
   assertFinds(shape.withoutHeader, 'a.ts', "import 'x';", '#!/usr/bin/env node\n// What it is.\nimport x;');
-  assert.notDeepEqual(shape.badName({ path: 'broker/logStore.ts', text: '' }), []);
-  assert.notDeepEqual(shape.badName({ path: 'broker/Log/store.ts', text: '' }), []);
-  assert.deepEqual(shape.badName({ path: 'broker/log-store.test.ts', text: '' }), []);
-  for (const path of Object.keys(shape.longFiles)) {
-    assert.ok(
-      typescript.some((file) => file.path === path),
-      `${path} does not exist`,
-    );
-    assert.deepEqual(shape.tooLong({ path, text: 'x\n'.repeat(501) }), []);
-  }
-  assertClean(shape.tooLong);
   assertClean(shape.withoutHeader);
-  assertClean(shape.badName);
 });
 
 test('a folder has at most 25 source files', () => {
@@ -230,6 +155,19 @@ test('code that two top folders of tests share is in test/support', () => {
   finds('test/process/a.ts', '../clients/b.ts', './c/b.ts');
   finds('test/clients/a.ts', '../process/cli/b.ts', '../../client/b.ts');
   assertClean(borrowedHelpers, typescript);
+});
+
+test('building, deploying and releasing use no code of the tests', () => {
+  const check = (makefile: string, script = ''): string[] =>
+    testCodeForUsers([
+      { path: 'Makefile', text: makefile },
+      { path: 'scripts/a.ts', text: script },
+    ]);
+  assert.deepEqual(check('image:\n\tnode test/a.ts'), ['test/a.ts']);
+  assert.deepEqual(check('TOOLS = $$(node test/a.ts)\ndeploy:\n\t$(TOOLS) helm'), ['test/a.ts']);
+  assert.deepEqual(check('image:\n\tnode scripts/a.ts', "import '../test/a.ts';"), ['test/a.ts']);
+  assert.deepEqual(check('image:\n\tnode scripts/a.ts\n\ngolden:\n\tnode test/a.ts'), []);
+  assert.deepEqual(testCodeForUsers(files), []);
 });
 
 test('there are no barrel files', () => {
@@ -279,12 +217,6 @@ test('`rejects` and `throws` name their error', () => {
   assertClean(acceptsAnyError);
 });
 
-test('property tests have a fixed seed', () => {
-  const imports = "import fc from 'fast-check';";
-  assertFinds(withoutFixedSeed, 'a.ts', `${imports} fc.assert(p);`, `${imports} assertProperty(p);`);
-  assertClean(withoutFixedSeed);
-});
-
 test('no test waits for a single output event, which may have passed already', () => {
   assertFinds(
     shape.waitsForAnEvent,
@@ -295,8 +227,16 @@ test('no test waits for a single output event, which may have passed already', (
   assertClean(shape.waitsForAnEvent);
 });
 
-test('no file refers to a path outside the repository, and the targets of all relative links exist', () => {
-  assertFinds(shape.outsideReferences, 'a.md', `see ${'/wo'}rk/x`, 'see docs/x, a network/ and ./work/x');
+test('no file refers to a path outside the clone', () => {
+  const finds = (bad: string, good: string): void =>
+    assertFinds(shape.outsideReferences, 'docs/a.md', bad, good);
+  finds('see ../../notes', 'see ../README.md');
+  finds('cd /home/me/caudal', 'cd /var/lib/caudal, or open https://example.org/home/me');
+  finds('see `/srv/notes/design.md`', 'run /opt/caudal/image/install.sh, and GET /v1/topics');
+  assertClean(shape.outsideReferences, notQuoting);
+});
+
+test('the targets of all relative links exist', () => {
   const links = (file: SourceFile): string[] => shape.deadLinks(file, (path) => path === 'docs/there.md');
   assertFinds(
     links,
@@ -305,69 +245,5 @@ test('no file refers to a path outside the repository, and the targets of all re
     '[x](there.md#part) [y](https://example.org/z) `[z](gone.md)`',
   );
   assertFinds(links, 'README.md', '[x](../docs/there.md)', '[x](docs/there.md)');
-  assertClean(shape.outsideReferences);
   assertClean(shape.deadLinks);
-});
-
-/** Returns what these rules of the linter find in these paths. */
-function lintFindings(rules: readonly string[], paths: readonly string[]): string[] {
-  const run = spawnSync(
-    join(root, 'node_modules/.bin/oxlint'),
-    ['-c', join(root, '.oxlintrc.json'), '--format', 'json', ...paths],
-    { cwd: root, encoding: 'utf8', maxBuffer: 1 << 26 },
-  );
-  const { diagnostics } = JSON.parse(run.stdout) as {
-    diagnostics: Array<{ code: string; filename: string; message: string }>;
-  };
-  return diagnostics
-    .filter(({ code }) => rules.some((rule) => code.includes(`(${rule})`)))
-    .map(({ filename, message }) => `${filename}: ${message}`);
-}
-
-const lintSizes = (paths: readonly string[]): string[] =>
-  lintFindings(['max-lines-per-function', 'max-params'], paths);
-
-test('the linter refuses a declaration that pairs names and values by position', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'caudal-tidy-'));
-  try {
-    writeFileSync(join(folder, 'packed.ts'), 'const [a, b] = [1, 2] as const;\nuse(a, b);\n');
-    writeFileSync(join(folder, 'fine.ts'), 'const [a, b] = pair();\nconst [c] = [...set];\nuse(a, b, c);\n');
-    const found = lintFindings(['no-packed-declaration'], [folder]);
-    assert.equal(found.length, 1, found.join('\n'));
-    assert.match(found[0]!, /packed\.ts/);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-});
-
-test('functions have at most 70 lines and four parameters', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'caudal-tidy-'));
-  try {
-    const lines = 'use(1);\n'.repeat(71);
-    writeFileSync(join(folder, 'long.ts'), `export function long(): void {\n${lines}}\n`);
-    writeFileSync(
-      join(folder, 'wide.ts'),
-      'export const wide = (a: 1, b: 2, c: 3, d: 4, e: 5): void => use(a);\n',
-    );
-    writeFileSync(join(folder, 'fine.ts'), 'export const fine = (a: 1): void => use(a);\n');
-    const found = lintSizes([folder]);
-    assert.equal(found.length, 2, found.join('\n'));
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-  assert.deepEqual(
-    lintSizes([
-      'common',
-      'broker',
-      'client',
-      'operator',
-      'console',
-      'cli',
-      'scripts',
-      'test',
-      'bench',
-      'examples',
-    ]),
-    [],
-  );
 });

@@ -16,6 +16,10 @@ function problemsOf(variable: string): readonly string[] {
   }
 }
 
+test('the check finds a variable that the broker does not know', () => {
+  assert.equal(problemsOf('CAUDAL_NO_SUCH_THING').length, 1);
+});
+
 test('no variable that a command or a script reads is taken for a mistyped setting', () => {
   const variables = new Set<string>();
   for (const { path, text } of trackedFiles()) {

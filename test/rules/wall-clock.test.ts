@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { trackedFiles } from '../support/repository.ts';
+import { type SourceFile, trackedFiles } from '../support/repository.ts';
 
 /** These files remove nothing. */
 const exempt = /^broker\/(?:admin|observe)\/|\.test\.ts$/;
@@ -82,12 +82,21 @@ const readings: Readonly<Record<string, number>> = {
   'host/trusted-clock.ts': 4,
 };
 
-test('each reading of the wall clock in a broker is known to expire nothing', () => {
+function readingsIn(files: readonly SourceFile[]): Record<string, number> {
   const found: Record<string, number> = {};
-  for (const { path, text } of trackedFiles()) {
+  for (const { path, text } of files) {
     if (!path.startsWith('broker/') || exempt.test(path)) continue;
     const count = text.split('.wall()').length - 1;
     if (count > 0) found[path.slice('broker/'.length)] = count;
   }
-  assert.deepEqual(found, readings);
+  return found;
+}
+
+test('the check finds a new reading, except in a file that removes nothing', () => {
+  const files = ['broker/log/new.ts', 'broker/admin/new.ts'].map((path) => ({ path, text: 'clock.wall()' }));
+  assert.deepEqual(readingsIn(files), { 'log/new.ts': 1 });
+});
+
+test('each reading of the wall clock in a broker is known to expire nothing', () => {
+  assert.deepEqual(readingsIn(trackedFiles()), readings);
 });

@@ -27,6 +27,6 @@ export function trackedFiles(): SourceFile[] {
 export const isTypeScript = (path: string): boolean => /\.tsx?$/.test(path);
 export const isGenerated = (path: string): boolean => path.startsWith('common/protocol/generated/');
 export const isTest = (path: string): boolean => path.endsWith('.test.ts');
-/** Tests, benchmarks and scripts may import anything. */
+/** Tests, benchmarks, scripts and the linter's configuration may import anything. */
 export const isOutsideLayers = (path: string): boolean =>
-  isTest(path) || /^(?:test|bench|scripts)\//.test(path);
+  isTest(path) || /^(?:test|bench|scripts)\//.test(path) || path === 'oxlint.config.ts';

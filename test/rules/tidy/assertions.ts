@@ -1,4 +1,4 @@
-/** Checks that a test fails for the right reason, and that its failure can be replayed. */
+/** Checks that a test fails for the right reason. */
 import { isTypeScript, type SourceFile } from '../../support/repository.ts';
 import { blanked, lineAt } from '../../support/source-text.ts';
 
@@ -25,13 +25,4 @@ export function acceptsAnyError({ path, text }: SourceFile): string[] {
   return [...code.matchAll(/\bassert\.(rejects|throws)\(/g)]
     .filter((call) => anyError.test(argumentsAt(code, call.index + call[0].length)[1] ?? ''))
     .map((call) => `${path}:${lineAt(code, call.index)}: ${call[1]} must name its error`);
-}
-
-/** fast-check draws a new seed for each call, unless it is given one. */
-export function withoutFixedSeed({ path, text }: SourceFile): string[] {
-  if (!isTypeScript(path) || !text.includes('fast-check') || path === 'test/support/property.ts') return [];
-  const code = blanked(text, 'comments and texts');
-  return [...code.matchAll(/\bfc\.(assert|check|sample)\(/g)].map(
-    (call) => `${path}:${lineAt(code, call.index)}: use assertProperty of test/support/property.ts`,
-  );
 }

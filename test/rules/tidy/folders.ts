@@ -1,4 +1,4 @@
-/** Rules for folders: the number of their files, what the tests in them may need, and where shared test code lives. */
+/** Rules for folders: the number of their files, what the tests in them may need, where shared test code lives, and who may use it. */
 import { posix } from 'node:path';
 
 import { resolveImport } from './layers.ts';
@@ -73,4 +73,24 @@ export function borrowedHelpers({ path, text }: SourceFile): string[] {
     .map((name) => resolveImport(path, name))
     .filter((to) => to.startsWith('test/') && !allowed.some((prefix) => to.startsWith(prefix)))
     .map((to) => `${path}: ${to} is shared, so it belongs in test/support`);
+}
+
+const usersTargets = ['dist/caudal.js', 'run', 'cluster', 'image', 'example-image', 'deploy', 'undeploy'];
+const usersFiles = ['Dockerfile', 'skaffold.yaml', '.github/workflows/release.yml'];
+
+/** The files of test/ that building, deploying or releasing would run, directly or through the imports of a script. */
+export function testCodeForUsers(files: readonly SourceFile[]): string[] {
+  const texts = new Map(files.map(({ path, text }) => [path, text]));
+  const makefile = texts.get('Makefile')!;
+  const variable = (name: string): string =>
+    new RegExp(`^${name} *[:?]?=(?:.*\\\\\n)*.*`, 'm').exec(makefile)?.[0] ?? '';
+  const recipes = usersTargets
+    .flatMap((target) => new RegExp(`^${target}:.*(?:\n\t.*)*`, 'm').exec(makefile) ?? [])
+    .map((recipe) => recipe.replace(/\$\((?:call )?(\w+)/g, (_, name: string) => variable(name)));
+  const commands = [...recipes, ...usersFiles.map((path) => texts.get(path) ?? '')].join('\n');
+  const reached = new Set(commands.match(/\b(?:scripts|test)\/[\w/-]+\.(?:ts|sh|c?js)\b/g));
+  for (const from of reached)
+    for (const name of importsOf(from.startsWith('scripts/') ? (texts.get(from) ?? '') : ''))
+      if (name.startsWith('.')) reached.add(resolveImport(from, name));
+  return [...reached].filter((path) => path.startsWith('test/'));
 }

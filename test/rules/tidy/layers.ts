@@ -1,7 +1,6 @@
 /**
  * The folders that each folder may import. docs/internals/code-map.md describes them.
- * A change here is a change of the design. A folder
- * may always import itself. Only folders with the colour `real` may import `node:` modules and npm packages.
+ * A change here is a change of the design. A folder may always import itself. `oxlint.config.ts` enforces the colours.
  */
 import { posix } from 'node:path';
 import type { SourceFile } from '../../support/repository.ts';
@@ -286,45 +285,9 @@ function mayImport(path: string, layer: Layer, target: string): boolean {
 export function layerViolations({ path, text }: SourceFile): string[] {
   const layer = layerOf(path);
   if (layer === undefined) return [`${path}: no row of the import table covers it`];
-  const violations: string[] = [];
-  for (const name of importsOf(text)) {
-    if (!name.startsWith('.')) {
-      if (layer.colour !== 'real')
-        violations.push(`${path}: a ${layer.colour} folder may not import ${name}`);
-      continue;
-    }
-    const target = resolveImport(path, name);
-    if (!/\.(?:tsx?|json)$/.test(name)) violations.push(`${path}: ${name} has no file extension`);
-    if (!mayImport(path, layer, target)) violations.push(`${path}: ${layer.path} may not import ${target}`);
-  }
-  return violations;
-}
-
-/** Returns each import cycle once, as the list of its files. Imports of types count as well. */
-export function importCycles(files: readonly SourceFile[]): string[] {
-  const graph = new Map(
-    files.map(({ path, text }) => [
-      path,
-      importsOf(text)
-        .filter((name) => name.startsWith('.'))
-        .map((name) => resolveImport(path, name)),
-    ]),
-  );
-  const done = new Set<string>();
-  const cycles: string[] = [];
-  const trail: string[] = [];
-  const visit = (path: string): void => {
-    if (done.has(path)) return;
-    const start = trail.indexOf(path);
-    if (start >= 0) {
-      cycles.push([...trail.slice(start), path].join(' -> '));
-      return;
-    }
-    trail.push(path);
-    for (const next of graph.get(path) ?? []) visit(next);
-    trail.pop();
-    done.add(path);
-  };
-  for (const path of graph.keys()) visit(path);
-  return cycles;
+  return importsOf(text)
+    .filter((name) => name.startsWith('.'))
+    .map((name) => resolveImport(path, name))
+    .filter((target) => !mayImport(path, layer, target))
+    .map((target) => `${path}: ${layer.path} may not import ${target}`);
 }

@@ -1,39 +1,13 @@
-/**
- * Rules for files: length, header, names, no barrel files, tests with assertions, no references to paths outside the repository.
- */
+/** Rules for files: a header, no barrel files, tests with assertions, no unfinished work, no paths outside the clone. */
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { isGenerated, isTest, isTypeScript, root, type SourceFile } from '../../support/repository.ts';
-import { blanked } from '../../support/source-text.ts';
-
-export const fileLinesMax = 500;
-
-/** Files that may be longer, each with its one job. A split would spread one state over several files. */
-export const longFiles: Readonly<Record<string, string>> = {
-  'broker/core/raft/raft-node.ts': 'the state machine of Raft',
-  'broker/log/wal/write-ahead-log.ts': 'the life of a write group',
-  'broker/server/connection/connection.ts': 'the states of a client connection',
-};
-
-export function tooLong({ path, text }: SourceFile): string[] {
-  if (!isTypeScript(path) || isGenerated(path) || path in longFiles) return [];
-  const lines = text.trimEnd().split('\n').length;
-  return lines > fileLinesMax ? [`${path}: ${lines} lines, ${fileLinesMax} are the limit`] : [];
-}
+import { blanked, lineAt } from '../../support/source-text.ts';
 
 export function withoutHeader({ path, text }: SourceFile): string[] {
   if (!isTypeScript(path)) return [];
   const first = text.replace(/^#!.*\n/, '').trimStart();
   return first.startsWith('//') || first.startsWith('/*') ? [] : [`${path}: it has no header comment`];
-}
-
-/** Lower-case letters and digits, separated by hyphens; dots before extensions. */
-const kebab = /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.[a-z0-9-]+)*$/;
-
-export function badName({ path }: SourceFile): string[] {
-  if (!isTypeScript(path)) return [];
-  const wrong = path.split('/').filter((part) => !kebab.test(part));
-  return wrong.length === 0 ? [] : [`${path}: ${wrong.join(', ')} is not kebab-case`];
 }
 
 /** A file that only re-exports hides the import graph. */
@@ -70,22 +44,28 @@ export function waitsForAnEvent({ path, text }: SourceFile): string[] {
   return found === null ? [] : [`${path}: collect the output and wait for a state, not by ${found[0]}`];
 }
 
-/** Paths that do not exist in a clone. They are written in two parts, so that this file does not match. */
-const outsidePaths: readonly RegExp[] = [
-  ['/wo', 'rk/'],
-  ['../sha', 'red'],
-  ['sha', 'red/tools'],
-  ['sha', 'red/design'],
-  ['sha', 'red/data'],
-  ['/ho', 'me/'],
-  ['/ro', 'ot/'],
-].map((halves) => new RegExp(`(?<![\\w.])${halves.join('').replaceAll('.', '\\.')}`));
+/** The linter would only search the comments of TypeScript. */
+export function unfinishedWork({ path, text }: SourceFile): string[] {
+  return [...text.matchAll(/\b(?:TODO|FIXME|XXX)\b/g)].map(
+    ({ index }) => `${path}:${lineAt(text, index)}: finish the work, or open an issue`,
+  );
+}
 
+/** A relative path that begins by going up, or an absolute path. */
+const pathInText = /(?<![\w.:/~}*)>\]\\-])(?:\.\.)?(?:\/[\w.-]+)+\/?/g;
+const inHomeFolder = /^\/(?:home|Users|root)\//;
+/** Only the image and the system have pages or programs at a fixed place. */
+const foreignSource = /^\/(?!app\/|etc\/|opt\/|usr\/).+\/.+\.(?:md|py|sh|ts)\.?$/;
+
+/** Finds paths that leave the clone: those that climb above its root, and absolute ones of somebody's machine. */
 export function outsideReferences({ path, text }: SourceFile): string[] {
-  return text.split('\n').flatMap((line, index) => {
-    const found = outsidePaths.map((place) => place.exec(line)?.[0]).find((place) => place !== undefined);
-    return found === undefined ? [] : [`${path}:${index + 1}: ${found} does not exist in a clone`];
-  });
+  const leavesClone = (found: string): boolean =>
+    found.startsWith('/')
+      ? inHomeFolder.test(found) || foreignSource.test(found)
+      : posix.join(posix.dirname(path), found).startsWith('../');
+  return [...text.matchAll(pathInText)]
+    .filter(([found]) => leavesClone(found))
+    .map((found) => `${path}:${lineAt(text, found.index)}: ${found[0]} does not exist in a clone`);
 }
 
 /** Relative links in a Markdown file whose target does not exist. `exists` takes a path from the root. */
