@@ -9,7 +9,7 @@ updates:
       minor:
         update-types: [minor, patch]
     ignore:
-      # Its version is in several files: see CONTRIBUTING.md.
+      # Its version is in several files: see docs/internals/recipes.md.
       - dependency-name: node
       # This version is slower: see docs/internals/server.md.
       - dependency-name: '@node-rs/crc32'
