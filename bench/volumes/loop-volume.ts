@@ -5,7 +5,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Peer } from '../../test/support/peer.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../test/support/process.ts';
-import { commandProbe, installPackage } from '../../test/support/programs/debian-package.ts';
+import { requirePackages } from '../../test/support/programs/debian-package.ts';
 
 /** A lazy initialization would write during the measurement. */
 const formatFlags = ['-O', 'has_journal', '-E', 'lazy_itable_init=0,lazy_journal_init=0'];
@@ -19,7 +19,7 @@ export interface LoopVolume {
 }
 
 export async function mountVolume(owned: AsyncDisposableStack): Promise<LoopVolume> {
-  await installPackage('e2fsprogs', commandProbe('mkfs.ext4'));
+  await requirePackages('e2fsprogs');
   const work = owned.adopt(await temporaryFolder('volume'), removeFolder);
   const image = join(work, 'image');
   const folder = join(work, 'mounted');
@@ -50,7 +50,7 @@ export async function cutPower(
   { folder, image }: LoopVolume,
   user: Pick<Peer, 'pid' | 'kill'>,
 ): Promise<void> {
-  await installPackage('xfsprogs', commandProbe('xfs_io'));
+  await requirePackages('xfsprogs');
   // Otherwise the shutdown would hit the file system around the folder.
   await mustRun('mountpoint', [folder]);
   process.kill(user.pid!, 'SIGSTOP');

@@ -7,7 +7,8 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { BrokerHost } from './caudal.ts';
-import { commandProbe, has, installPackage } from './programs/debian-package.ts';
+import { has, skipWithoutPackages } from './programs/debian-package.ts';
+import { skipBecause } from './toolchain.ts';
 import { administratorPath, Daemon } from './kubernetes/daemon.ts';
 import { ClusterNetwork, startNamespace } from './kubernetes/network.ts';
 import { patienceMs } from './patience.ts';
@@ -20,10 +21,9 @@ const everyone = '0.0.0.0/0';
 
 /** The reason to skip tests that need such a network, or false. */
 export async function skipWithoutBrokerNetwork(): Promise<string | false> {
-  if ((await has('unshare')) && (await run('unshare', ['--net', 'true'])).code === 0) return false;
-  const reason = 'brokers with a network of their own need Linux and root';
-  if (process.env['REQUIRE_ALL_CLIENTS'] === '1') throw new Error(reason);
-  return reason;
+  const mayUnshare = (await has('unshare')) && (await run('unshare', ['--net', 'true'])).code === 0;
+  if (!mayUnshare) return skipBecause('brokers with a network of their own need Linux and root');
+  return skipWithoutPackages('iproute2', 'iptables');
 }
 
 export interface Cut {
@@ -47,8 +47,6 @@ export class BrokerNetwork {
 
   /** Creates the hosts 1 to `size`. */
   static async create(size: number): Promise<BrokerNetwork> {
-    await installPackage('iproute2', commandProbe('ip'));
-    await installPackage('iptables', commandProbe('iptables'));
     const folder = await temporaryFolder('network');
     const site = await ClusterNetwork.create(folder);
     const network = new BrokerNetwork(folder, site);

@@ -38,7 +38,7 @@ const probes: Readonly<Record<Tool, Probe>> = {
     wants: 'Python 3.11 or newer with venv',
   },
   cc: { commands: [{ command: ['cc', '--version'] }], wants: 'a C compiler' },
-  kcat: { commands: [{ command: ['kcat', '-V'] }], wants: 'kcat (or root on Debian, to install it)' },
+  kcat: { commands: [{ command: ['kcat', '-V'] }], wants: 'kcat' },
   qemu: {
     commands: [
       { command: ['qemu-aarch64', '--version'] },
@@ -50,8 +50,7 @@ const probes: Readonly<Record<Tool, Probe>> = {
         ],
       },
     ],
-    wants:
-      'qemu-user, libstdc++6-arm64-cross and libatomic1-arm64-cross (or root on Debian, to install them)',
+    wants: 'qemu-user, libstdc++6-arm64-cross and libatomic1-arm64-cross',
   },
 };
 
@@ -61,13 +60,13 @@ const found = new Map<Tool, Promise<string | false>>();
 export async function skipWithout(...tools: readonly Tool[]): Promise<string | false> {
   const reasons = await Promise.all(tools.map((tool) => missing(tool)));
   const reason = reasons.filter((text) => text !== false).join(', ');
-  if (reason === '') {
-    return false;
-  }
-  if (process.env['REQUIRE_ALL_CLIENTS'] === '1') {
-    throw new Error(`this machine lacks ${reason}`);
-  }
-  return `this machine lacks ${reason}`;
+  return reason !== '' && skipBecause(`this machine lacks ${reason}`);
+}
+
+/** Returns the reason of a skip. Throws it if this run allows no skip. */
+export function skipBecause(reason: string): string {
+  if (process.env['REQUIRE_ALL_CLIENTS'] === '1') throw new Error(reason);
+  return reason;
 }
 
 function missing(tool: Tool): Promise<string | false> {
@@ -83,7 +82,7 @@ async function probe(tool: Tool): Promise<string | false> {
   const { commands, wants } = probes[tool];
   for (const command of commands) {
     if (!(await answers(command))) {
-      return canInstall(tool) ? false : wants;
+      return wants;
     }
   }
   return false;
@@ -96,9 +95,4 @@ async function answers({ command: [name, ...args], version }: Command): Promise<
   }
   const printed = output.stdout.toString() + output.stderr;
   return version === undefined || Number(version.pattern.exec(printed)?.[1] ?? 0) >= version.least;
-}
-
-/** Debian packages that root installs on demand; see debian-package.ts. */
-function canInstall(tool: Tool): boolean {
-  return (tool === 'kcat' || tool === 'qemu') && process.getuid?.() === 0;
 }

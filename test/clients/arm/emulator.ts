@@ -7,7 +7,6 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cached, stampOf } from '../../support/cache.ts';
 import { mustRun } from '../../support/process.ts';
-import { commandProbe, installPackage } from '../../support/programs/debian-package.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 
 export const root: string = join(import.meta.dirname, '../../..');
@@ -44,9 +43,6 @@ const execPath = "process.execPath = __dirname + '/bin/node';\n";
 
 /** Returns the path of a program that behaves like `node` on arm64. */
 export async function armNode(): Promise<string> {
-  await installPackage('qemu-user', commandProbe('qemu-aarch64'));
-  await installPackage('libstdc++6-arm64-cross', ['test', '-e', `${libraries}/lib/libstdc++.so.6`]);
-  await installPackage('libatomic1-arm64-cross', ['test', '-e', `${libraries}/lib/libatomic.so.1`]);
   const packages = armPackages();
   const stamp = await stampOf([], [...packages, launcher, execPath].join());
   const folder = await cached('node-arm64', stamp, async (target) => {

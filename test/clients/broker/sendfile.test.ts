@@ -12,12 +12,12 @@ import { fetchApi } from '../../../common/protocol/generated/fetch.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { evictFile } from '../../support/page-cache.ts';
 import { mustRun } from '../../support/process.ts';
-import { installKcat } from '../../support/programs/kcat.ts';
 import { until } from '../../support/until.ts';
 import { record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { requestBody, requestFrame, withLength } from '../../support/wire/request-frame.ts';
 import { fetchOf } from '../../support/wire/requests.ts';
+import { skipWithout } from '../../support/toolchain.ts';
 import { incrementalAlterConfigsApi } from '../../../common/protocol/generated/incremental-alter-configs.ts';
 
 const onLinux = { skip: process.platform !== 'linux' && 'only Linux has this path' };
@@ -86,8 +86,9 @@ after(async () => {
   await broker.remove();
 });
 
-test('kcat reads by sendfile with checks of the CRC, and its second pass is trusted', onLinux, async (t) => {
-  await installKcat();
+test('kcat reads by sendfile with checks of the CRC, and its second pass is trusted', {
+  skip: onLinux.skip || (await skipWithout('kcat')),
+}, async (t) => {
   // Some kernels evict pages although they have free memory, and an eviction rightly ends the trust.
   lockInCache(t, logOf('a'));
   await untilThreadsRun();

@@ -6,7 +6,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { goDriver } from '../../support/programs/go.ts';
 import { compileJava, smallJvm } from '../../support/programs/java.ts';
-import { installKcat } from '../../support/programs/kcat.ts';
 import { pythonDrivers, pythonInterpreter } from '../../support/programs/python.ts';
 import type { Tool } from '../../support/toolchain.ts';
 import { type ClientSecurity, javaProperties, librdkafkaProperties, noSecurity } from './client-security.ts';
@@ -217,7 +216,6 @@ export const kcat: ClientKind = {
   cannotWrite: new Set(['timestamp', 'binary-header', 'nothing']),
   maxTimestamp: false,
   async start(bootstrap, security = noSecurity) {
-    await installKcat();
     const properties = Object.entries(librdkafkaProperties(security)).flatMap((pair) => [
       '-X',
       pair.join('='),

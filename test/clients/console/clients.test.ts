@@ -29,7 +29,9 @@ import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { kafkaGauge, otlpPayload } from '../../support/wire/otlp-payload.ts';
 import { produceOf } from '../../support/wire/requests.ts';
+import { skipWithout } from '../../support/toolchain.ts';
 
+const needsKcat = { skip: await skipWithout('kcat') };
 const [broker, browser] = await Promise.all([startCaudal(), startBrowser()]);
 const running = await startConsole(broker);
 const wire = await WireClient.connect(broker.bootstrap);
@@ -67,7 +69,7 @@ const rowsOf = async (page: Page, table: string): Promise<string[]> => {
 
 await wire.createTopic('orders', { configs: { 'max.message.bytes': '5000' } });
 
-test('a topic shows who writes and reads it, also after they have left', async (context) => {
+test('a topic shows who writes and reads it, also after they have left', needsKcat, async (context) => {
   await kcat(['-b', broker.bootstrap, '-P', '-t', 'orders', '-X', 'client.id=shop'], { input: 'a\nb\nc\n' });
   await kcat(['-b', broker.bootstrap, '-C', '-t', 'orders', '-e', '-X', 'client.id=billing']);
   const page = await open(context, 'topics/orders');
@@ -170,7 +172,7 @@ test('the page of a client has its errors and what it measures, and its id stays
   }
 });
 
-test('the view of the budgets names the client that holds most', async (context) => {
+test('the view of the budgets names the client that holds most', needsKcat, async (context) => {
   for (const id of [1, 2])
     await kcat(['-b', broker.bootstrap, '-P', '-t', `reply-${id}`, '-X', `client.id=job-${id}`], {
       input: 'a\n',

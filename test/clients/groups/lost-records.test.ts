@@ -10,7 +10,6 @@ import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { adopt, stopChild } from '../../support/process.ts';
-import { installKcat } from '../../support/programs/kcat.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
 
@@ -26,7 +25,6 @@ const settings = [
 test('kcat reads all new records after a forced election, although the log has grown past its position', {
   skip: await skipWithout('kcat'),
 }, async (context) => {
-  await installKcat();
   const cluster = await CaudalCluster.start(3);
   const client = ownClient(cluster.bootstrap);
   const caudal = caudalFor(cluster.bootstrap);

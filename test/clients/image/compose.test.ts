@@ -8,11 +8,12 @@ import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { docker, type DockerEngine, skipWithoutDocker } from '../../support/programs/docker-engine.ts';
 import { skipWithoutPlugin, usePlugin } from '../../support/programs/docker-plugins.ts';
-import { installKcat, kcat } from '../../support/programs/kcat.ts';
+import { kcat } from '../../support/programs/kcat.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { until } from '../../support/until.ts';
 import { isLongForm } from '../../support/length.ts';
+import { skipWithout } from '../../support/toolchain.ts';
 import { engineWithImage, imageTimeoutMs, testImage } from './test-image.ts';
 
 interface Style {
@@ -90,14 +91,14 @@ async function assertConsoleWorks(compose: Compose, port: string): Promise<void>
   assert.equal(subjects.status, 200, await subjects.text());
 }
 
-const skip = (await skipWithoutDocker()) || (await skipWithoutPlugin('compose'));
+const skip =
+  (await skipWithoutDocker()) || (await skipWithoutPlugin('compose')) || (await skipWithout('kcat'));
 
 suite('docker compose', { skip, timeout: imageTimeoutMs }, () => {
   let engine: DockerEngine;
   let folder: string;
 
   before(async () => {
-    await installKcat();
     await usePlugin('compose');
     folder = await temporaryFolder('compose');
     engine = await engineWithImage();

@@ -11,9 +11,10 @@ import manifest from '../../../package.json' with { type: 'json' };
 import { assertServesPage } from '../../support/console/page.ts';
 import { builtCode } from '../../support/package/built-code.ts';
 import { docker, type DockerEngine, skipWithoutDocker } from '../../support/programs/docker-engine.ts';
-import { installKcat, kcat } from '../../support/programs/kcat.ts';
+import { kcat } from '../../support/programs/kcat.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { reservePort } from '../../support/reserved-port.ts';
+import { skipWithout } from '../../support/toolchain.ts';
 import { engineWithImage, imageTimeoutMs, testImage as tag } from './test-image.ts';
 
 // Testcontainers would need another image for its cleanup. This suite removes its containers itself.
@@ -61,7 +62,7 @@ async function statusOf(url: string): Promise<number> {
   }
 }
 
-const skip = await skipWithoutDocker();
+const skip = (await skipWithoutDocker()) || (await skipWithout('kcat'));
 
 suite('the image', { skip, timeout: imageTimeoutMs }, () => {
   let engine: DockerEngine;
@@ -70,7 +71,6 @@ suite('the image', { skip, timeout: imageTimeoutMs }, () => {
   let adminAddress: string;
 
   before(async () => {
-    await installKcat();
     engine = await engineWithImage();
     const port = await reservePort();
     const admin = await reservePort();

@@ -16,7 +16,7 @@ import { Authority } from '../../support/certificates.ts';
 import { docker, type DockerEngine, skipWithoutDocker } from '../../support/programs/docker-engine.ts';
 import { buildGo } from '../../support/programs/go.ts';
 import { compileJava, mavenJars, smallJvm } from '../../support/programs/java.ts';
-import { installKcat, kcat } from '../../support/programs/kcat.ts';
+import { kcat } from '../../support/programs/kcat.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { adopt, mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
@@ -119,7 +119,7 @@ async function assertServes(address: string, settings: readonly string[] = []): 
   assert.equal(consumed.stdout.toString(), 'hello\n', consumed.stderr);
 }
 
-const skip = (await skipWithoutDocker()) || (await skipWithout('java', 'python', 'go'));
+const skip = (await skipWithoutDocker()) || (await skipWithout('java', 'python', 'go', 'kcat'));
 
 suite('Testcontainers', { skip, timeout: imageTimeoutMs }, () => {
   const programs = new Map<string, Program>();
@@ -127,7 +127,6 @@ suite('Testcontainers', { skip, timeout: imageTimeoutMs }, () => {
   let folder: string;
 
   before(async () => {
-    await installKcat();
     for (const [language, install] of Object.entries(installers)) programs.set(language, await install());
     folder = await temporaryFolder('testcontainers');
     engine = await engineWithImage();

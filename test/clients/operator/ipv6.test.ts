@@ -8,13 +8,14 @@ import { startCaudal } from '../../support/caudal.ts';
 import { startConsole } from '../../support/console/console.ts';
 import { kcat } from '../../support/programs/kcat.ts';
 import { reservePort } from '../../support/reserved-port.ts';
+import { skipWithout } from '../../support/toolchain.ts';
 
 const hasIpv6 = Object.values(networkInterfaces())
   .flat()
   .some((one) => one?.address === '::1');
 
 test('kcat and the console reach a broker that has only an IPv6 address', {
-  skip: !hasIpv6 && 'this machine lacks IPv6',
+  skip: hasIpv6 ? await skipWithout('kcat') : 'this machine lacks IPv6',
 }, async (context) => {
   const broker = await startCaudal({ host: { address: '[::1]', within: [] } });
   context.after(() => broker.remove());

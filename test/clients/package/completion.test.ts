@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 
 import { CommandProcess } from '../../support/command-process.ts';
-import { commandProbe, has, installPackage } from '../../support/programs/debian-package.ts';
+import { skipWithoutPackages } from '../../support/programs/debian-package.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { root } from '../../support/repository.ts';
@@ -36,11 +36,6 @@ const lines = [
 
 const withoutSlash = (line: string): string => line.replace(/\/$/, '');
 
-async function skipWithoutShell(name: string): Promise<string | false> {
-  if (process.getuid?.() === 0) await installPackage(name, commandProbe(name));
-  return !(await has(name)) && `this machine lacks ${name}`;
-}
-
 /** Types each line with a Tab into an interactive shell. Then `echo` is put before the line, so the shell prints it. */
 async function completedOnTerminal(shellCommand: string, setup: string): Promise<string[]> {
   const onTerminal = 'import pty, sys; pty.spawn(sys.argv[1:])';
@@ -59,8 +54,8 @@ async function completedOnTerminal(shellCommand: string, setup: string): Promise
   return printed().map(withoutSlash);
 }
 
-const withoutZsh = await skipWithoutShell('zsh');
-const withoutFish = await skipWithoutShell('fish');
+const withoutZsh = await skipWithoutPackages('zsh');
+const withoutFish = await skipWithoutPackages('fish');
 const expected = lines.map(([, completed]) => completed);
 
 test('bash completes commands, options, their values, files and folders', async () => {

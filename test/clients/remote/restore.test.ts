@@ -14,10 +14,11 @@ import { kcat } from '../../support/programs/kcat.ts';
 import { S3Server } from '../../support/programs/s3/s3-server.ts';
 import { seaweedFs } from '../../support/programs/s3/seaweedfs.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
+import { skipWithout } from '../../support/toolchain.ts';
 import { bootstrapOf, clientOf, mechanism, newNodes } from './secured-nodes.ts';
 import { eventually } from './tiered-cluster.ts';
 
-const skip = await skipWithoutConda('SeaweedFS');
+const skip = (await skipWithoutConda('SeaweedFS')) || (await skipWithout('kcat'));
 const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs;
 
 async function fill(admin: Admin, writer: Kafka): Promise<void> {

@@ -8,13 +8,13 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
-import { installKcat } from '../../support/programs/kcat.ts';
 import { adopt } from '../../support/process.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { ConnectionClosed } from '../../support/wire/connection.ts';
 import { assertError, brokerOfFile, eventually, onKafka } from '../../support/brokers/peer-fixture.ts';
 import { until } from '../../support/until.ts';
+import { skipWithout } from '../../support/toolchain.ts';
 
 const broker = brokerOfFile();
 const mib = 1_048_576;
@@ -196,7 +196,6 @@ async function kcatWriting(
   topic: string,
   enough: () => boolean,
 ): Promise<{ code: number; stderr: string; lines: string[] }> {
-  await installKcat();
   const settings = [
     'enable.idempotence=true',
     'linger.ms=2',
@@ -224,7 +223,9 @@ async function kcatWriting(
   return { code, stderr, lines };
 }
 
-test(`librdkafka stores each record once and in order across ${crashRounds} crashes`, async () => {
+test(`librdkafka stores each record once and in order across ${crashRounds} crashes`, {
+  skip: await skipWithout('kcat'),
+}, async () => {
   const topic = await broker().topic();
   const ids = new Set<number>();
   let given = 0;

@@ -5,7 +5,6 @@
  */
 import { temporaryFolder, removeFolder } from '../process.ts';
 import { ControlPlane, type ControlPlaneOptions } from './control-plane.ts';
-import { installApiServerPackages } from './packages.ts';
 
 export interface ApiServer {
   readonly url: string;
@@ -29,7 +28,6 @@ export type ApiServerOptions = Pick<ControlPlaneOptions, 'audit' | 'admissionPlu
 
 /** Starts an API server; resolves when it is ready. Programs that are not in the cache are built first. */
 export async function apiServer(options: ApiServerOptions = {}): Promise<ApiServer> {
-  await installApiServerPackages();
   const folder = await temporaryFolder('kubernetes');
   try {
     const controlPlane = await ControlPlane.start({ ...options, folder, address: '127.0.0.1' });

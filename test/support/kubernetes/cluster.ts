@@ -14,7 +14,6 @@ import { ControlPlane } from './control-plane.ts';
 import { dns, nodeUser, proxy, scheduler } from './credentials.ts';
 import type { Daemon } from './daemon.ts';
 import { ClusterNode, pauseImage } from './node.ts';
-import { installNodePackages } from './packages.ts';
 import { pauseImageArchive } from './pause-image.ts';
 import { ClusterNetwork } from './network.ts';
 import { kubectl } from './tools.ts';
@@ -36,7 +35,6 @@ export interface ClusterOptions {
 
 /** Starts a cluster; resolves when all nodes are ready. */
 export async function cluster(options: ClusterOptions = {}): Promise<Cluster> {
-  await installNodePackages();
   await removeLeftovers();
   const folder = await temporaryFolder(folderName);
   await writeFile(join(folder, ownerFile), String(process.pid));

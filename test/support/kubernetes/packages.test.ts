@@ -14,7 +14,7 @@ test('an API server needs micromamba or Go, not both', async () => {
   const { PATH = '' } = process.env;
   const sh = join(folder, 'sh');
   symlinkSync('/bin/sh', sh);
-  for (const name of ['etcd', 'micromamba']) symlinkSync('/bin/true', join(folder, name));
+  for (const name of ['etcd', 'openssl', 'micromamba']) symlinkSync('/bin/true', join(folder, name));
   delete process.env['REQUIRE_ALL_CLIENTS'];
   process.env['PATH'] = folder;
   try {

@@ -1,61 +1,51 @@
-/**
- * Debian packages that tests install on demand. Only root can install them. For other users, a missing package is a reason to skip
- * a test (see toolchain.ts).
- */
-import { setTimeout as sleep } from 'node:timers/promises';
+/** The Debian packages that tests and benchmarks need. None of them installs a package: `.ci/install` does. */
 import { mustRun, run } from '../process.ts';
+import { skipBecause } from '../toolchain.ts';
 
-const installTries = 10;
-const installRetryMs = 5_000;
+/** A command or a file of each package. */
+const signs = {
+  conntrack: 'conntrack',
+  containerd: 'containerd',
+  'containernetworking-plugins': '/usr/lib/cni/ptp',
+  debootstrap: 'debootstrap',
+  'docker.io': 'dockerd',
+  e2fsprogs: 'mkfs.ext4',
+  'etcd-server': 'etcd',
+  fish: 'fish',
+  iproute2: 'ip',
+  iptables: 'iptables',
+  openssl: 'openssl',
+  runc: 'runc',
+  xfsprogs: 'xfs_io',
+  zsh: 'zsh',
+} as const;
 
-/** A command that exits with code 0 if the package is installed. */
-export type Probe = readonly [string, ...string[]];
-
-const ready = new Map<string, Promise<void>>();
+export type DebianPackage = keyof typeof signs;
 
 /** Finds a command in PATH, /usr/sbin or /sbin. */
-export const commandProbe = (command: string): Probe => [
-  'sh',
-  '-c',
-  `PATH="$PATH:/usr/sbin:/sbin"; command -v ${command}`,
-];
-
-export const has = (command: string): Promise<boolean> => succeeds(commandProbe(command));
-
-async function succeeds([command, ...args]: Probe): Promise<boolean> {
-  const output = await run(command, args).catch(() => undefined);
+export async function has(command: string): Promise<boolean> {
+  const script = `PATH="$PATH:/usr/sbin:/sbin"; command -v ${command}`;
+  const output = await run('sh', ['-c', script]).catch(() => undefined);
   return output?.code === 0;
 }
 
-/** Installs the package unless `probe` succeeds. */
-export function installPackage(name: string, probe: Probe): Promise<void> {
-  let installed = ready.get(name);
-  if (installed === undefined) {
-    installed = install(name, probe);
-    ready.set(name, installed);
-  }
-  return installed;
+/** Names the missing packages in a sentence. Returns false if all are installed. */
+async function lackOf(packages: readonly DebianPackage[]): Promise<string | false> {
+  const missing: string[] = [];
+  for (const name of packages) if (!(await has(signs[name]))) missing.push(name);
+  return missing.length > 0 && `this machine lacks ${missing.join(', ')}`;
 }
 
-async function install(name: string, probe: Probe): Promise<void> {
-  if (await succeeds(probe)) {
-    return;
-  }
-  const env = { DEBIAN_FRONTEND: 'noninteractive' };
-  const flags = ['install', '-y', '-qq', '--no-install-recommends', name];
-  // Another installation may hold the package manager's lock for a while.
-  for (let attempt = 1; ; attempt++) {
-    try {
-      await mustRun('apt-get', flags, { env, timeoutMs: 300_000 });
-      return;
-    } catch (error) {
-      if (attempt === installTries) {
-        throw error;
-      }
-      await run('apt-get', ['update', '-qq'], { env, timeoutMs: 300_000 });
-      await sleep(installRetryMs);
-    }
-  }
+/** The reason to skip tests that need these packages, or false. */
+export async function skipWithoutPackages(...packages: readonly DebianPackage[]): Promise<string | false> {
+  const lack = await lackOf(packages);
+  return lack !== false && skipBecause(lack);
+}
+
+/** For code that cannot skip. */
+export async function requirePackages(...packages: readonly DebianPackage[]): Promise<void> {
+  const lack = await lackOf(packages);
+  if (lack !== false) throw new Error(`${lack}; on Debian, .ci/install installs all that the tests need`);
 }
 
 /** Downloads a package and unpacks it into `folder`. That starts no service, and needs no root. */

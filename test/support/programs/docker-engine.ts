@@ -1,6 +1,6 @@
 /**
- * A Docker engine for tests. It uses the engine that is running. Without one, root on Debian installs and starts an engine from
- * Debian's packages. `stop` only stops an engine that was started here. If no engine can run, tests are skipped with a reason (see
+ * A Docker engine for tests. It uses the engine that is running. Without one, root starts an engine.
+ * `stop` only stops an engine that was started here. If no engine can run, tests are skipped with a reason (see
  * `skipWithoutDocker`); REQUIRE_ALL_CLIENTS=1 turns the skip into a failure.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -9,10 +9,11 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cacheRoot, lock } from '../cache.ts';
-import { commandProbe, has, installPackage } from './debian-package.ts';
+import { requirePackages, skipWithoutPackages } from './debian-package.ts';
 import { MachineFault } from '../machine-fault.ts';
 import { patienceMs } from '../patience.ts';
 import { adopt, mustRun, type Output, run, type RunOptions, stopChild, tailOf } from '../process.ts';
+import { skipBecause } from '../toolchain.ts';
 
 const stopWaitMs = 30_000;
 /** Set for the children of a process that has started an engine. */
@@ -33,16 +34,11 @@ export async function dockerAnswers(): Promise<boolean> {
   return output?.code === 0 && output.stdout.toString().trim() !== '';
 }
 
-/** The reason to skip tests that need a Docker engine, or false if one is running or can be installed. */
+/** The reason to skip tests that need a Docker engine, or false if one is running or can be started. */
 export async function skipWithoutDocker(): Promise<string | false> {
-  if ((await dockerAnswers()) || (isRoot() && ((await has('dockerd')) || (await has('apt-get'))))) {
-    return false;
-  }
-  const reason = 'no Docker engine answers, and only root on Debian can install one';
-  if (process.env['REQUIRE_ALL_CLIENTS'] === '1') {
-    throw new Error(reason);
-  }
-  return reason;
+  if (await dockerAnswers()) return false;
+  if (!isRoot()) return skipBecause('no Docker engine answers, and only root can start one');
+  return skipWithoutPackages('docker.io', 'iptables');
 }
 
 /** An engine that is started here belongs to this process and its children. Meanwhile, other processes wait for the lock. */
@@ -57,7 +53,7 @@ export async function ensureDocker(): Promise<DockerEngine> {
     await unlock();
     return shared;
   }
-  const engine = await installAndStart().catch(async (error: unknown) => {
+  const engine = await startOwnEngine().catch(async (error: unknown) => {
     await unlock();
     throw error;
   });
@@ -71,9 +67,8 @@ export async function ensureDocker(): Promise<DockerEngine> {
   };
 }
 
-async function installAndStart(): Promise<ChildProcess> {
-  await installPackage('docker.io', commandProbe('dockerd'));
-  await installPackage('iptables', commandProbe('iptables'));
+async function startOwnEngine(): Promise<ChildProcess> {
+  await requirePackages('docker.io', 'iptables');
   const folder = join(cacheRoot(), 'docker');
   await mkdir(folder, { recursive: true });
   const logFile = join(folder, 'dockerd.log');

@@ -11,7 +11,7 @@ import { copyFile, cp, mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/p
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cached } from '../cache.ts';
-import { commandProbe, has, installPackage } from './debian-package.ts';
+import { has, requirePackages } from './debian-package.ts';
 import { docker, ensureDocker } from './docker-engine.ts';
 import { usePlugin } from './docker-plugins.ts';
 import { mustRun, run } from '../process.ts';
@@ -67,7 +67,7 @@ async function makeBaseImage(): Promise<void> {
 }
 
 async function makeRootFileSystem(folder: string): Promise<void> {
-  await installPackage('debootstrap', commandProbe('debootstrap'));
+  await requirePackages('debootstrap');
   const root = join(folder, 'rootfs');
   await mkdir(root, { recursive: true });
   const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
