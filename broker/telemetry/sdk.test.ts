@@ -47,7 +47,7 @@ async function run(body: string, environment: Record<string, string>): Promise<s
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], {
     env: { ...inherited, ...environment },
     stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: 60_000,
+    timeout: patienceMs,
   });
   let out = '';
   let err = '';
@@ -245,12 +245,10 @@ test('without an endpoint, loads no OpenTelemetry package and creates no spans',
 });
 
 test('an unreachable endpoint does not block the shutdown', async () => {
-  const started = Date.now();
   const out = await run(`${brokerPart}\nprocess.exit(0);`, {
     OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:1',
     OTEL_TRACES_SAMPLER: 'always_on',
   });
-  assert.ok(Date.now() - started < patienceMs);
   assert.ok(Array.isArray(JSON.parse(out)));
 });
 

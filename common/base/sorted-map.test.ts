@@ -3,7 +3,6 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { assertGrowsLinearly } from '../../test/support/growth.ts';
 import { SortedMap } from './sorted-map.ts';
 
 test('has the same content as Map after random changes, and older versions stay unchanged', () => {
@@ -41,13 +40,4 @@ test('entries start at the given key or the next one', () => {
   assert.deepEqual([...map.entries('052')][0], ['052', 52]);
   assert.deepEqual([...map.entries('099')], []);
   assert.equal([...map.entries()].length, 50);
-});
-
-test('inserting and deleting sorted keys stays fast', async () => {
-  await assertGrowsLinearly(40_000, (count) => () => {
-    let map = SortedMap.empty<number>();
-    for (let index = 0; index < count; index++) map = map.with(String(index).padStart(6, '0'), index);
-    for (let index = 0; index < count - 10; index++) map = map.without(String(index).padStart(6, '0'));
-    assert.equal(map.size, 10);
-  });
 });

@@ -2,11 +2,10 @@
 
 import assert from 'node:assert/strict';
 import net from 'node:net';
-import { after, test, type TestContext } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import tls from 'node:tls';
-import { Authority, pemSettings } from '../../test/support/certificates.ts';
+import { keystoreSettings, newAuthority, newServer } from '../../test/support/own-certificates.ts';
 import { patienceMs } from '../../test/support/patience.ts';
-import { removeFolder, temporaryFolder } from '../../test/support/process.ts';
 import type { Listener, Network, Stream, StreamHandler } from '../port/network.ts';
 import { TcpNetwork } from './tcp.ts';
 
@@ -17,10 +16,8 @@ const options = {
   skip: process.platform !== 'linux' && 'needs Linux',
 };
 
-const folder = await temporaryFolder('batched-accept');
-after(() => removeFolder(folder));
-const authority = Authority.create(folder);
-const settings = new Map(Object.entries(pemSettings(authority, authority.issue('server'))));
+const authority = await newAuthority();
+const settings = keystoreSettings(await newServer(authority));
 
 function echo(context: TestContext, stream: Stream): StreamHandler {
   context.after(() => stream.destroy());

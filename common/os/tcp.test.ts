@@ -108,7 +108,9 @@ test('500 connections that are reset at once are all closed', async () => {
     socket.on('error', () => {});
     if (index % 50 === 0) await sleep(5);
   }
-  await until('every stream closed once', () => opened > 300 && closed === opened);
+  // Only Linux hands out a connection that was reset while it waited in the backlog.
+  const openedMin = process.platform === 'linux' ? 300 : 0;
+  await until('every stream closed once', () => opened > openedMin && closed === opened);
   assert.ok(opened <= 500);
   await listener.close();
 });

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
+import { patienceMs } from '../../test/support/patience.ts';
 
 const logsUrl = new URL('./logs.ts', import.meta.url).href;
 
@@ -19,7 +20,7 @@ async function run(body: string, readStderr: 'read' | 'ignore' | 'close' = 'read
   const script = `import { createLogger } from ${JSON.stringify(logsUrl)};\n${body}`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], {
     stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: 30_000,
+    timeout: patienceMs,
   });
   let err = '';
   let out = '';
@@ -28,6 +29,7 @@ async function run(body: string, readStderr: 'read' | 'ignore' | 'close' = 'read
   if (readStderr === 'close') child.stderr.destroy();
   if (readStderr === 'ignore') child.stderr.pause();
   const [code] = (await once(child, 'exit')) as [number | null];
+  if (!child.stdout.readableEnded) await once(child.stdout, 'end');
   if (readStderr === 'read' && !child.stderr.readableEnded) await once(child.stderr, 'end');
   return { code, err, out };
 }
@@ -126,7 +128,6 @@ test('drops and counts lines when the reader does not read, and the process cont
       logger.info('full', { text });
       if (i % 1000 === 0) await new Promise((resolve) => setImmediate(resolve));
     }
-    const before = performance.now();
     await new Promise((resolve) => setTimeout(resolve, 20));
     console.log(JSON.stringify({ dropped: logger.droppedLines, memory: process.memoryUsage().rss }));
     process.exit(0);

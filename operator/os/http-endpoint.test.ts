@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { test, type TestContext } from 'node:test';
 
+import { patienceMs } from '../../test/support/patience.ts';
 import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
 import { silentLogger } from '../../common/port/logger.ts';
 import { withoutIpv6 } from '../../test/support/without-ipv6.ts';
@@ -90,7 +91,7 @@ test('an empty host means all IPv4 addresses on a kernel without IPv6', async (c
 });
 
 test('closes the connection of a client that does not read its response', {
-  timeout: 60_000,
+  timeout: patienceMs,
 }, async (context) => {
   const ended = Promise.withResolvers<void>();
   let pieces = 0;

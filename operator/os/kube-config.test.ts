@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 
 import { patienceMs } from '../../test/support/patience.ts';
+import { isAlive } from '../../test/support/process-state.ts';
+import { until } from '../../test/support/until.ts';
 import { HttpsTransport } from './https-transport.ts';
 import type { KubeAccess } from './kube-access.ts';
 import { accessByKubeConfig } from './kube-config.ts';
@@ -45,39 +47,25 @@ async function accessBy(script: string, credentialsLimitMs: number): Promise<Kub
   return accessByKubeConfig({ file, context: undefined, credentialsLimitMs });
 }
 
-/** A zombie process does not count as alive. */
-const isAlive = async (pid: number): Promise<boolean> => {
-  const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => 'State:\tZ');
-  return !/^State:\s+[ZX]/m.test(status);
-};
-
 /** Waits until the script has written the file `name`, and returns its content. */
 async function written(name: string): Promise<string> {
-  const end = performance.now() + patienceMs;
-  for (;;) {
-    const text = await readFile(join(folder, name), 'utf8').catch(() => '');
-    if (text.endsWith('\n')) return text;
-    assert.ok(performance.now() < end, `${name} was not written`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
+  const read = (): Promise<string> => readFile(join(folder, name), 'utf8').catch(() => '');
+  await until(`${name} is written`, async () => (await read()).endsWith('\n'));
+  return read();
 }
 
-test('a plugin that hangs fails after the limit, and its child processes are killed', async () => {
+test('a plugin that hangs fails after the limit, and its child processes are killed', async (context) => {
   // The child process inherits the output and keeps it open.
   const access = await accessBy('sleep 300 & echo $! $$ > "$HERE/hung"; wait', 1_000);
-  const began = performance.now();
+  context.mock.timers.enable({ apis: ['setTimeout'] });
   const failed = assert.rejects(access.credentials(), {
     message: 'no credentials: the exec plugin /bin/sh of the kubeconfig returned no credentials in 1000 ms',
   });
   const pids = (await written('hung')).trim().split(' ').map(Number);
-  assert.deepEqual(await Promise.all(pids.map(isAlive)), [true, true]);
+  assert.deepEqual(pids.map(isAlive), [true, true]);
+  context.mock.timers.tick(1_000);
   await failed;
-  assert.ok(performance.now() - began < patienceMs);
-  const end = performance.now() + patienceMs;
-  while ((await Promise.all(pids.map(isAlive))).includes(true)) {
-    assert.ok(performance.now() < end, `one of the processes ${pids.join(', ')} is still alive`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
+  await until(`the processes ${pids.join(', ')} have ended`, () => !pids.some(isAlive));
 });
 
 test('a request can time out before the plugin does, and close stops the plugin', async () => {

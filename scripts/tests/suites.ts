@@ -8,7 +8,7 @@ import type { Job, Weight } from './side-by-side.ts';
 
 const sourceFolders = 'common,broker,client,operator,console,cli,scripts,bench';
 
-/** The files of `make test`: each claim in a short form. They need neither root nor Kubernetes. */
+/** The files of `make test`. They need only Node and the packages of npm, and none judges by time. `.ci/bare-test` proves the first. */
 export const quick: readonly string[] = [
   `{${sourceFolders}}/**/!(smoke).test.ts`,
   'test/rules/**/*.test.ts',
@@ -20,12 +20,11 @@ export const quick: readonly string[] = [
   'test/sim/{access/groups,registry/cluster,metrics/client-telemetry}.test.ts',
   'test/sim/operator/{schema-tenancy,mirror,broker-cluster-sign-on}.test.ts',
   'test/process/traps/{fetch,produce-batches,transactions}.test.ts',
-  'test/process/{cluster/failover,chaos/two-kills,hostile/frames-short,releases/data-folder-short}.test.ts',
+  'test/process/{cluster/failover,chaos/two-kills,hostile/frames-short}.test.ts',
   'test/process/{contract/schema-checks,registry/http,console/safety,testing/one-broker}.test.ts',
-  'test/clients/golden/*.test.ts',
-  'test/clients/{metrics/running-broker,metadata/official-dump}.test.ts',
+  'test/clients/golden/!(java-reads).test.ts',
   'test/clients/groups/{kafka-comparison,consumer-comparison}.test.ts',
-  'test/clients/{share/java-client,conformance/clients,ecosystem/streams-join,examples/examples-short}.test.ts',
+  'test/clients/{metrics/running-broker,conformance/npm-clients,examples/examples-short}.test.ts',
 ];
 
 /** Files that are in none of these lists are light. See `Weight`. */

@@ -6,16 +6,13 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { connect, createSecureContext, createServer, type TLSSocket } from 'node:tls';
-import { Authority } from '../../../test/support/certificates.ts';
-import { removeFolder, temporaryFolder } from '../../../test/support/process.ts';
+import { newAuthority, newServer } from '../../../test/support/own-certificates.ts';
 import { avoidCertificateCrash } from './peer-certificate.ts';
 
 test('a client checks the name in the new certificate after a renegotiation', async (context) => {
-  const folder = await temporaryFolder('renegotiation');
-  context.after(() => removeFolder(folder));
-  const authority = Authority.create(folder, 'authority');
-  const first = authority.issue('first');
-  const second = authority.issue('second', { hosts: ['other.example'] });
+  const authority = await newAuthority();
+  const first = await newServer(authority);
+  const second = await newServer(authority, ['other.example']);
   const secondContext = createSecureContext({ key: second.key, cert: second.certificate });
   const server = createServer({
     key: first.key,

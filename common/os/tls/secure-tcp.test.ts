@@ -3,19 +3,16 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import net from 'node:net';
-import { after, test, type TestContext } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import tls from 'node:tls';
-import { Authority, pemSettings } from '../../../test/support/certificates.ts';
+import { keystoreSettings, newAuthority, newServer } from '../../../test/support/own-certificates.ts';
 import { patienceMs } from '../../../test/support/patience.ts';
-import { removeFolder, temporaryFolder } from '../../../test/support/process.ts';
 import type { Stream } from '../../port/network.ts';
 import { TcpNetwork } from '../tcp.ts';
 
-const folder = await temporaryFolder('secure-tcp');
-after(() => removeFolder(folder));
-const authority = Authority.create(folder);
-const settings = new Map(Object.entries(pemSettings(authority, authority.issue('server'))));
+const authority = await newAuthority();
+const settings = keystoreSettings(await newServer(authority));
 const timeout = patienceMs / 2;
 
 async function listen(

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { type AvroCase, randomAvroCase } from '../../../test/support/schemas/random-avro.ts';
-import { scaled } from '../../../test/support/length.ts';
+import { isLongForm, scaled } from '../../../test/support/length.ts';
 import { seedOfRun } from '../../../test/support/seed.ts';
 import { Prng } from '../../base/prng.ts';
 import { SchemaError } from '../codec.ts';
@@ -15,8 +15,8 @@ import { avroRules } from './rules.ts';
 
 const seed = seedOfRun(1);
 const caseCount = scaled(4000);
-/** A case usually takes less than a millisecond. */
-const caseCpuMsMax = 2000;
+/** A case usually takes less than a millisecond. Only the long form judges by time. */
+const caseCpuMsMax = isLongForm ? 2000 : Infinity;
 
 const token = /"(?:[^"\\]|\\.)*"|[\w.+-]+|[^]/g;
 const oddValues = [

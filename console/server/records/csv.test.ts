@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { patienceMs } from '../../../test/support/patience.ts';
 import { csvCell } from './csv.ts';
 
 test('a formula gets an apostrophe at each place where a spreadsheet may begin a cell', () => {
@@ -28,6 +29,6 @@ test('other text only gets its quotes', () => {
   assert.equal(csvCell('{"a":-1}'), '"{""a"":-1}"');
 });
 
-test('a value with a million line ends takes linear time', { timeout: 60_000 }, () => {
+test('a value with a million line ends takes linear time', { timeout: patienceMs }, () => {
   assert.equal(csvCell(`a${'\n '.repeat(1_000_000)}`).length, 2_000_003);
 });

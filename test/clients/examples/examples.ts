@@ -40,7 +40,6 @@ export const examples: readonly Example[] = [
       '--one-group': /the mailer saw \d+ different orders/,
       '--group-each': /800 orders were packed, 400 of them different/,
     },
-    isShort: true,
   },
   {
     name: 'at-most-once',

@@ -1,45 +1,22 @@
 /**
  * Compares our codecs with Kafka's Java classes, for all requests, responses and records in all versions. The vectors contain bytes
- * and values from Java: our codec must decode the same values and encode them to the same bytes. In the other direction, Java
- * decodes and encodes our random messages.
+ * and values from Java: our codec must decode the same values and encode them to the same bytes. java-reads.test.ts has the other
+ * direction.
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Prng } from '../../../common/base/prng.ts';
 import { apiKey } from '../../../common/protocol/api-keys.ts';
 import { apisWithoutCodec } from '../../../common/protocol/apis-without-codec.ts';
 import { errorCode, errorName, isRetriable } from '../../../common/protocol/error-codes.ts';
 import { allApis } from '../../../common/protocol/generated/all.ts';
-import { Reader } from '../../../common/protocol/reader.ts';
-import { Writer } from '../../../common/protocol/writer.ts';
-import { mustRun } from '../../support/process.ts';
-import { seedOfRun } from '../../support/seed.ts';
-import { skipWithout } from '../../support/toolchain.ts';
 import { catalog, type CatalogEntry } from '../../support/messages/catalog.ts';
 import { assertSameAsKafka, assertSameDefaults, type JsonObject } from './compare.ts';
+import { base64, decode, encode } from './message-bytes.ts';
 import { oldVectors } from './old-vectors.ts';
-import { randomMessage } from '../../support/messages/random-message.ts';
-import { goldenClassPath, goldenCommand, type Vector, vectorFiles, vectorLines } from './vectors.ts';
+import { type Vector, vectorFiles, vectorLines } from './vectors.ts';
 
-const messagesPerVersion = 3;
-const seed = seedOfRun(20261129);
 const entries = await catalog();
 const byFile = Map.groupBy(entries, (entry) => entry.file);
-
-const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
-
-function encode(entry: CatalogEntry, value: object, version: number): Uint8Array {
-  const writer = new Writer();
-  entry.write(writer, value, version);
-  return writer.toBytes();
-}
-
-function decode(entry: CatalogEntry, bytes: Uint8Array, version: number): object {
-  const reader = new Reader(bytes);
-  const value = entry.read(reader, version);
-  assert.equal(reader.remaining, 0, `${entry.name} v${version} must read all bytes`);
-  return value;
-}
 
 function checkVector(entry: CatalogEntry, vector: Vector): void {
   const bytes = new Uint8Array(Buffer.from(vector.b, 'base64'));
@@ -123,37 +100,5 @@ test('version ranges, stable versions and header versions are the same as in Kaf
       isFlexible.map((flexible) => (flexible && api.name !== 'ApiVersions' ? 1 : 0)),
       api.name,
     );
-  }
-});
-
-test('Java decodes our random messages to the same values, for every API and record in every version', async (context) => {
-  const missing = await skipWithout('java');
-  if (missing !== false) return context.skip(missing);
-  context.diagnostic(`CAUDAL_SEED=${seed}`);
-  const questions: Array<{ entry: CatalogEntry; value: object; version: number; bytes: string }> = [];
-  const random = new Prng(seed);
-  for (const entry of entries)
-    for (let version = entry.minVersion; version <= entry.maxVersion; version++)
-      for (let count = 0; count < messagesPerVersion; count++) {
-        const value = randomMessage(entry, version, random);
-        const bytes = encode(entry, value, version);
-        assert.deepEqual(decode(entry, bytes, version), value, `${entry.name} v${version}, seed ${seed}`);
-        questions.push({ entry, value, version, bytes: base64(bytes) });
-      }
-  const input = questions.map(({ entry, version, bytes }) =>
-    JSON.stringify({ n: entry.name, v: version, b: bytes }),
-  );
-  const output = await mustRun('java', goldenCommand(await goldenClassPath(), 'read'), {
-    input: input.join('\n'),
-    timeoutMs: 120_000,
-  });
-  const answers = output.stdout.toString('utf8').trimEnd().split('\n');
-  assert.equal(answers.length, questions.length);
-  for (const [index, { entry, value, version, bytes }] of questions.entries()) {
-    const answer = JSON.parse(answers[index]!) as JsonObject;
-    const where = `${entry.name} v${version}, seed ${seed}`;
-    assert.equal(answer['error'], undefined, where);
-    assert.equal(answer['b'], bytes, where);
-    assertSameAsKafka(entry, value, answer['j']!);
   }
 });

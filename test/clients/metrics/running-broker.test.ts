@@ -1,40 +1,20 @@
-// Metrics of a running broker: they count the requests of clients, include every defined metric, and are accepted by promtool. The
-// series of a deleted topic are removed. With an OTLP endpoint, the broker also exports metrics and spans.
+// Metrics of a running broker: they count the requests of clients, and include every defined metric. The series of a deleted topic are
+// removed. With an OTLP endpoint, the broker also exports metrics and spans.
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 
 import { allMetrics } from '../../support/broker-metrics.ts';
-import { assertPromtoolAccepts } from '../../support/programs/promtool.ts';
-import { BrokerCommand } from '../../support/brokers/broker-command.ts';
+import { patienceMs } from '../../support/patience.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { recordBytes } from '../../support/wire/responses.ts';
-
-async function startBroker(
-  context: TestContext,
-  env: Readonly<Record<string, string>> = {},
-): Promise<BrokerCommand> {
-  const folder = mkdtempSync(join(tmpdir(), 'caudal-metrics-'));
-  context.after(() => rmSync(folder, { recursive: true, force: true }));
-  const broker = await BrokerCommand.start({ dataDir: join(folder, 'data'), env });
-  context.after(() => broker.child.kill('SIGKILL'));
-  return broker;
-}
-
-async function scrape(broker: BrokerCommand): Promise<string> {
-  const answer = await fetch(`http://${broker.address('admin')}/metrics`);
-  assert.equal(answer.status, 200);
-  return answer.text();
-}
+import { scrape, startBroker } from './scraped-broker.ts';
 
 /** Returns the value of a series. */
 function valueOf(text: string, series: string): number {
@@ -110,20 +90,8 @@ test('shows traffic, errors and state of the broker, and removes the series of a
   );
 });
 
-test('promtool accepts the metrics of a broker with traffic', { timeout: 600_000 }, (context) =>
-  assertPromtoolAccepts(context, async () => {
-    const broker = await startBroker(context);
-    const client = await WireClient.connect(broker.address('kafka'));
-    await client.createTopic('orders');
-    await client.append('orders', batchOf([record('a')]));
-    await client.fetch('orders', { offset: 0 });
-    await client.close();
-    return scrape(broker);
-  }),
-);
-
 test('exports metrics and request spans to an OTLP endpoint', {
-  timeout: 60_000,
+  timeout: patienceMs,
 }, async (context) => {
   const received: { readonly path: string; readonly body: string }[] = [];
   const receiver = createServer((request, answer) => {

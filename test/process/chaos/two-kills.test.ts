@@ -22,7 +22,8 @@ import { createTopics } from '../../../client/admin/admin.ts';
 import { encodeProduceBatch } from '../../../client/batch-encoder.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
-import { clusterAt } from '../../support/history/chaos-cluster.ts';
+import { ownClient } from '../../support/own-client.ts';
+import { patienceMs } from '../../support/patience.ts';
 import { mustHold } from '../../support/violation.ts';
 import { produceOf } from '../../support/wire/requests.ts';
 
@@ -41,7 +42,7 @@ describe('two kills in a row', () => {
 
   beforeEach(async () => {
     broker = await startCaudal();
-    cluster = clusterAt(broker.bootstrap, 5_000);
+    cluster = ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs });
     const [created] = await createTopics(cluster, [
       { name: topic, partitions: 1, replicationFactor: 1, configs: new Map() },
     ]);
@@ -58,7 +59,7 @@ describe('two kills in a row', () => {
       await broker.start();
     }
     cluster.close();
-    cluster = clusterAt(broker.bootstrap, 5_000);
+    cluster = ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs });
   }
 
   /** Sends batch `index` of a producer, with the same bytes each time. */
@@ -73,7 +74,7 @@ describe('two kills in a row', () => {
     const producer = { producerId, producerEpoch: 0, baseSequence: index * recordsPerBatch };
     const codecs = { crc32c: nodeCrc32c, compression: undefined };
     const bytes = await encodeProduceBatch(records, { codec: 'none', producer }, codecs);
-    const request = produceOf(topic, bytes, { topicId: route.topicId, timeoutMs: 5_000 });
+    const request = produceOf(topic, bytes, { topicId: route.topicId, timeoutMs: patienceMs });
     const response = await (await cluster.any()).request(produceApi, request);
     const answer = response.responses[0]?.partitionResponses[0];
     return { code: answer?.errorCode ?? -1, offset: answer?.baseOffset ?? -1 };
@@ -103,7 +104,7 @@ describe('two kills in a row', () => {
     await broker.kill();
     await broker.start();
     cluster.close();
-    cluster = clusterAt(broker.bootstrap, 5_000);
+    cluster = ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs });
     const { leaderEpoch } = (await cluster.route(topic)).partitions[0]!;
     assert.equal((await send(-1, 0)).code, errorCode.NONE);
     await killTwice();

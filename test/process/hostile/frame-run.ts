@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { attack, type Outcome } from './attacker.ts';
 import type { FrameSource } from './frame-source.ts';
-import { assertHarmless, type ProbedBroker } from './probed-broker.ts';
+import { assertHarmless, type Attack, type ProbedBroker } from './probed-broker.ts';
 import { startTargetBroker } from './fixture.ts';
 import { Witness } from './witness.ts';
 import { isLongForm } from '../../support/length.ts';
@@ -58,7 +58,11 @@ async function measureIdleBroker(broker: ProbedBroker): Promise<void> {
 }
 
 /** Fails if the broker exits, blocks its event loop, exceeds its memory limits, or harms a correct client. */
-export async function assertSurvivesFrames(frames: number, seed: number): Promise<void> {
+export async function assertSurvivesFrames(
+  frames: number,
+  seed: number,
+  limits: Pick<Attack, 'workUnitsMax'> = {},
+): Promise<void> {
   const { broker, source } = await startTargetBroker(seed);
   const at = broker.bootstrap.lastIndexOf(':');
   const target = { host: broker.bootstrap.slice(0, at), port: Number(broker.bootstrap.slice(at + 1)) };
@@ -77,7 +81,7 @@ export async function assertSurvivesFrames(frames: number, seed: number): Promis
     while (sent < frames && performance.now() < end && !stopped()) {
       const portion = { from: sent, count: Math.min(portionFrames, frames - sent) };
       const what = `frames from ${portion.from}`;
-      const report = await assertHarmless(broker, { what, rssBytesMax }, async () => {
+      const report = await assertHarmless(broker, { what, rssBytesMax, ...limits }, async () => {
         const result = await attack({ ...options, ...portion });
         sent = portion.from + result.sent;
         for (const outcome of ['answered', 'closed', 'waiting'] as const)

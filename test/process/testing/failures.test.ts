@@ -8,7 +8,8 @@ import type { StartBrokerOptions } from '../../../cli/testing/testing.ts';
 import { CommandProcess } from '../../support/command-process.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
-import { clientOf, isAlive, libraryUrl, parentOf, start, untilGone, withAdmin } from './library.ts';
+import { isAlive, parentOf } from '../../support/process-state.ts';
+import { clientOf, libraryUrl, start, untilGone, withAdmin } from './library.ts';
 
 const folder = await temporaryFolder('testing');
 process.env['TMPDIR'] = folder;

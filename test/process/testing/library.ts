@@ -1,5 +1,4 @@
 /** The built `caudal/testing`, and the checks that its tests share. */
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -8,6 +7,7 @@ import { type Admin, Kafka, type KafkaConfig, logLevel, Partitioners } from 'kaf
 
 import type * as library from '../../../cli/testing/testing.ts';
 import { patienceMs } from '../../support/patience.ts';
+import { isAlive } from '../../support/process-state.ts';
 import { until } from '../../support/until.ts';
 import { root } from '../../support/repository.ts';
 
@@ -59,16 +59,6 @@ export async function receive(client: Kafka, topic: string, count: number): Prom
     await consumer.disconnect();
   }
 }
-
-const ps = (field: string, pid: number): string =>
-  spawnSync('ps', ['-o', `${field}=`, '-p', String(pid)], { encoding: 'utf8' }).stdout.trim();
-
-export const parentOf = (pid: number): number => Number(ps('ppid', pid));
-
-/** A zombie has ended. In a container, nothing may collect it. */
-export const isAlive = (pid: number): boolean => /^[^Z]/.test(ps('stat', pid));
-
-export const isPaused = (pid: number): boolean => ps('stat', pid).startsWith('T');
 
 export const untilGone = (pids: readonly number[], folder: string): Promise<void> =>
   until(`${pids.join(', ')} and ${folder} are gone`, () => !existsSync(folder) && !pids.some(isAlive));

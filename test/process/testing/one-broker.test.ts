@@ -10,7 +10,8 @@ import { caudalCommand } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
 import { until } from '../../support/until.ts';
-import { clientOf, isAlive, isPaused, libraryUrl, receive, send, start, withAdmin } from './library.ts';
+import { isAlive, isPaused } from '../../support/process-state.ts';
+import { clientOf, libraryUrl, receive, send, start, withAdmin } from './library.ts';
 
 const once = { retry: { retries: 0 } };
 

@@ -210,11 +210,20 @@ for (const version of [7, 12, 13, 17]) {
       });
       await reader.full([at(0, 0)]);
       await reader.next([at(0, 5)]);
-      const waiting = reader.next([], { maxWaitMs: 1_500 });
-      await new Promise((resolve) => setTimeout(resolve, 100));
-      await writer.deleteRecords(topic, 2);
-      const answer = await waiting;
-      assert.equal(partitionOf(answer, 0)?.logStartOffset, 2);
+      // On a busy machine, the wait can end before the change. The next round then waits longer.
+      for (let start = 1; ; start++) {
+        let isWaiting = true;
+        const waiting = reader
+          .next([], { maxWaitMs: 1_500 * 2 ** (start - 1) })
+          .finally(() => (isWaiting = false));
+        await new Promise((resolve) => setTimeout(resolve, 100));
+        await writer.deleteRecords(topic, start);
+        const wasInTime = isWaiting;
+        const returned = partitionOf(await waiting, 0)?.logStartOffset;
+        if (returned === start) break;
+        assert.ok(!wasInTime && start < 5, `the fetch has returned the start ${returned}, not ${start}`);
+        await reader.next([]);
+      }
       assert.equal((await reader.next([])).responses.length, 0);
       await other.close();
     });

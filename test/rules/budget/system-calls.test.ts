@@ -50,7 +50,8 @@ test('each read or write of a file is one system call', async (context) => {
   file.writeSync(buffers, 0);
   assert.deepEqual(calls.splice(0), ['writevSync']);
   await file.writeDurable(block, 0);
-  assert.deepEqual(calls.splice(0), ['write']);
+  // On macOS, only a sync empties the cache of the drive.
+  assert.deepEqual(calls.splice(0), process.platform === 'darwin' ? ['write', 'fdatasync'] : ['write']);
   assert.equal(file.readSync(block, 0), blockBytes);
   assert.deepEqual(calls.splice(0), ['readSync']);
   assert.equal(await file.read(block, 0), blockBytes);

@@ -75,18 +75,16 @@ test('the map of the code names each folder of the import table with its colour,
   assert.deepEqual(mapped.toSorted(), [...new Set(rows)].toSorted());
 });
 
-test('make test runs a test for each claim that needs no Kubernetes', async () => {
+test('make test runs a test for each claim, unless its row leaves it to make test-all', async () => {
   const page = await readFile(join(root, 'docs/internals/claims.md'), 'utf8');
   const table = page.split('\n\n').find((block) => block.startsWith('| Claim |'));
   assert.ok(table !== undefined, 'the page has no table of claims');
   const quick = quickFiles();
   for (const row of table.trimEnd().split('\n').slice(2)) {
-    const [claim, , where] = row.split('|').slice(1);
+    const [claim, proof, where] = row.split('|').slice(1);
     const places = namedPaths(where!);
-    if (places.join() === 'test/kubernetes/e2e') continue;
-    assert.ok(
-      quick.some((path) => places.some((place) => isInside(path, place))),
-      `no quick test for:${claim}`,
-    );
+    const hasQuickTest = quick.some((path) => places.some((place) => isInside(path, place)));
+    const saysSo = proof!.includes('Only `make test-all` proves this claim');
+    assert.equal(hasQuickTest, !saysSo, `${hasQuickTest ? 'a' : 'no'} quick test for:${claim}`);
   }
 });

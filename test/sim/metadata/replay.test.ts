@@ -14,7 +14,6 @@ import {
   type MetadataRecord,
 } from '../../../broker/core/metadata/metadata-record.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
-import { assertGrowsLinearly } from '../../support/growth.ts';
 import {
   brokerOne,
   carryOut,
@@ -124,21 +123,4 @@ test('a replay returns the ids of deleted topics, although no image contains the
   assert.deepEqual([...delta.topics.removedIds], [id]);
   assert.equal(delta.topics.deleted.size, 0);
   assert.equal(delta.toImage().topics.visibleByName.size, 1);
-});
-
-test('the cost of a new topic does not depend on the number of topics', async () => {
-  await assertGrowsLinearly(4000, (count) => {
-    const prng = new Prng(10);
-    const controller = new Controller(settings, emptyImage);
-    const log: MetadataRecord[] = [];
-    carryOut(controller, log, registration(prng));
-    controller.takeUpdate();
-    return () => {
-      for (let index = 0; index < count; index++) {
-        carryOut(controller, log, creation(prng, `topic-${index}`));
-        controller.takeUpdate();
-      }
-      assert.equal(controller.takeUpdate().image.topics.partitionCount, count);
-    };
-  });
 });

@@ -186,3 +186,15 @@ export class MemoryRegistry {
     await this.ok(`DELETE /subjects/${path}?permanent=true`);
   }
 }
+
+/** A log with `count` versions of Avro schemas. `versionAt` gets the numbers from 1 on. */
+export function schemaLog(
+  count: number,
+  versionAt: (index: number) => { subject: string; version: number; id: number },
+): LoggedRecord[] {
+  return Array.from({ length: count }, (_, index) => {
+    const { subject, version, id } = versionAt(index + 1);
+    const value = JSON.stringify({ id, guid: `guid-${id}`, ...avroRecord(`R${id}`) });
+    return { key: JSON.stringify({ keytype: 'SCHEMA', subject, version, magic: 1 }), value, offset: index };
+  });
+}

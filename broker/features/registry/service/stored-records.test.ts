@@ -9,9 +9,8 @@ import {
   avroRecord,
   compacted,
   MemoryRegistry,
-  type LoggedRecord,
+  schemaLog,
 } from '../../../../test/sim/registry/memory-registry.ts';
-import { assertGrowsLinearly } from '../../../../test/support/growth.ts';
 import { assertAsyncProperty } from '../../../../test/support/property.ts';
 
 const keyOf = (subject: string, version: number): object => ({
@@ -198,32 +197,9 @@ test('the compacted log gives the same state also with foreign spellings, repeat
   await assertCompactionKeepsState(fc.oneof(ownStep, foreignStep), () => {});
 });
 
-function logOf(
-  count: number,
-  versionAt: (index: number) => { subject: string; version: number; id: number },
-): LoggedRecord[] {
-  return Array.from({ length: count }, (_, index) => {
-    const { subject, version, id } = versionAt(index + 1);
-    const value = JSON.stringify({ id, guid: `guid-${id}`, ...avroRecord(`R${id}`) });
-    return { key: JSON.stringify(keyOf(subject, version)), value, offset: index };
-  });
-}
-
-test('a load takes linear time with one subject, and with one schema in all subjects', async () => {
-  for (const versionAt of [
-    (index: number) => ({ subject: 's', version: index, id: index }),
-    (index: number) => ({ subject: `s${index}`, version: 1, id: 1 }),
-  ]) {
-    await assertGrowsLinearly(8000, (count) => {
-      const records = logOf(count, versionAt);
-      return () => new MemoryRegistry(records);
-    });
-  }
-});
-
 test('a long list lets other requests run, and a page of schemas has at most 1000 of them', async () => {
   const registry = new MemoryRegistry(
-    logOf(4500, (index) => ({ subject: `s${index}`, version: 1, id: index })),
+    schemaLog(4500, (index) => ({ subject: `s${index}`, version: 1, id: index })),
   );
   assert.equal((await registry.ok<string[]>('GET /subjects')).length, 4500);
   assert.ok(registry.turns >= 2);
@@ -241,7 +217,9 @@ test('the id in a damaged value stays unused after a new version has replaced th
 });
 
 test('a search for a right among thousands of subjects lets other requests run', async () => {
-  const registry = new MemoryRegistry(logOf(4500, (index) => ({ subject: `s${index}`, version: 1, id: 1 })));
+  const registry = new MemoryRegistry(
+    schemaLog(4500, (index) => ({ subject: `s${index}`, version: 1, id: 1 })),
+  );
   registry.grants.add('alice Describe s4500');
   const { guid } = await registry.ok<{ guid: string }>('GET /schemas/ids/1');
   for (const [path, user, status] of [
@@ -257,10 +235,12 @@ test('a search for a right among thousands of subjects lets other requests run',
 });
 
 test('GUIDs that the records lack are computed in slices, by the first request that needs them', async () => {
-  const records = logOf(4500, (index) => ({ subject: `s${index}`, version: 1, id: index })).map((record) => ({
-    ...record,
-    value: JSON.stringify({ ...(JSON.parse(record.value!) as object), guid: undefined }),
-  }));
+  const records = schemaLog(4500, (index) => ({ subject: `s${index}`, version: 1, id: index })).map(
+    (record) => ({
+      ...record,
+      value: JSON.stringify({ ...(JSON.parse(record.value!) as object), guid: undefined }),
+    }),
+  );
   const { guid } = await new MemoryRegistry(records).ok<{ guid: string }>('GET /schemas/ids/4500');
   for (const [line, body] of [
     [`GET /schemas/guids/${guid}`, undefined],

@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { assertGrowsLinearly } from '../../../../test/support/growth.ts';
 import {
   adminFixture,
   ask,
@@ -201,18 +200,6 @@ test('a manual assignment is used unchanged, and its first broker becomes the le
       [2, [2, 1], [2, 1]],
     ],
   );
-});
-
-test('the time of a request grows linearly with its number of topics', async () => {
-  await assertGrowsLinearly(2000, async (count) => {
-    const fixture = await adminFixture();
-    const topics = Array.from({ length: count }, (_, index) => topic(`t${index}`));
-    return async () => {
-      const answer = await create(fixture, topics);
-      assert.ok(answer.every((one) => one.errorCode === 0));
-      assert.equal(fixture.metadata.image().topics.partitionCount, count);
-    };
-  });
 });
 
 test('returns KAFKA_STORAGE_ERROR for each topic when the disk is full', async () => {

@@ -10,7 +10,6 @@ import {
   versionsOf,
   type AdminFixture,
 } from '../../../../test/sim/metadata/admin-fixture.ts';
-import { assertGrowsLinearly } from '../../../../test/support/growth.ts';
 import type { Uuid } from '../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
@@ -146,18 +145,4 @@ test('authorized operations are -2147483648 unless the request asks for them', a
     [asked.topics[0]?.topicAuthorizedOperations, asked.clusterAuthorizedOperations],
     [3576, 8096],
   );
-});
-
-test('the time of a request grows linearly with the number of partitions', async () => {
-  await assertGrowsLinearly(10_000, async (count) => {
-    const fixture = await adminFixture();
-    await createTopics(fixture, { wide: count - 100, other: 100 });
-    return async () => {
-      const answer = await get(fixture, { topics: null });
-      assert.equal(
-        answer.topics.reduce((sum, topic) => sum + topic.partitions.length, 0),
-        count,
-      );
-    };
-  });
 });

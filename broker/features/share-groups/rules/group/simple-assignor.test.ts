@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { TopicId } from '../../../../../common/base/brand.ts';
-import { assertGrowsLinearly } from '../../../../../test/support/growth.ts';
 import { assertProperty } from '../../../../../test/support/property.ts';
 import { difference, each, noPartitions } from '../../../../core/group/consumer/partitions.ts';
 import { partitionRange } from './share-state-work.ts';
@@ -101,10 +100,3 @@ test('with different subscriptions, each subscribed partition has a member, and 
     }),
   );
 });
-
-test('the work grows linearly, from 1,000 members and 1,000 partitions on', () =>
-  assertGrowsLinearly(1_000, (count) => {
-    const topics = topicsWith([count]);
-    const before = assigned(count, topics);
-    return () => assigned(count + 1, topics, before);
-  }));

@@ -11,12 +11,12 @@ import { after, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import tls from 'node:tls';
 import type { asn1 } from 'node-forge';
-import { Authority, type Certified, type IssueOptions, openssl } from '../../../test/support/certificates.ts';
-import { patienceMs } from '../../../test/support/patience.ts';
-import { removeFolder, temporaryFolder } from '../../../test/support/process.ts';
-import { type TlsContext, TlsContexts } from './contexts.ts';
-import { forge } from './forge.ts';
-import { acceptTls, connectTls } from './handshake.ts';
+import { Authority, type Certified, type IssueOptions, openssl } from '../../support/certificates.ts';
+import { patienceMs } from '../../support/patience.ts';
+import { removeFolder, temporaryFolder } from '../../support/process.ts';
+import { type TlsContext, TlsContexts } from '../../../common/os/tls/contexts.ts';
+import { forge } from '../../../common/os/tls/forge.ts';
+import { acceptTls, connectTls } from '../../../common/os/tls/handshake.ts';
 
 const folder = await temporaryFolder('handshake');
 after(() => removeFolder(folder));
