@@ -41,9 +41,9 @@ export const weights: readonly (readonly [Weight, readonly string[]])[] = [
   [
     'heavy',
     [
-      'test/clients/cluster/**/!(features|kafka-cluster).test.ts',
+      'test/clients/cluster/**/!(features|kafka-cluster|zones).test.ts',
       'test/clients/{sickness,accidents}/*.test.ts',
-      'test/clients/mirror/{move,failover,forward}.test.ts',
+      'test/clients/mirror/move.test.ts',
       'test/clients/{mirror,ecosystem/flink}/*.long.test.ts',
       'test/clients/conformance/{matrix,cluster-matrix}.test.ts',
       'test/clients/share/{cluster,mixed-cluster}.test.ts',

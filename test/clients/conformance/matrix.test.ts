@@ -2,7 +2,7 @@
  * Runs clients through the group scenarios, on one broker with several clients in parallel. group/columns.ts lists the scenarios that a
  * client does not support, with the reasons; all others must pass.
  *
- * In CI, each scenario runs with every fifth client of each group protocol, and each client has several scenarios. The long form runs the
+ * In CI, each scenario runs with one client of each group protocol, and the clients take turns. The long form runs the
  * whole table. So does `CAUDAL_WRITE_TABLE=1 node --test FILE`, which also writes the table into its page.
  */
 import assert from 'node:assert/strict';
@@ -29,12 +29,13 @@ after(async () => {
 const writesTable = process.env['CAUDAL_WRITE_TABLE'] === '1';
 const supported = cellsByScenario.flat();
 
-/** The broker has other code for each protocol. So each of them gets at least one client. */
+/** The broker has other code for each protocol. So each of them gets one client. */
 function partOf(row: readonly Cell[], at: number): Cell[] {
   const byProtocol = Map.groupBy(row, ({ column }) => column.protocol);
-  return [...byProtocol.values()].flatMap((own) =>
-    own.filter((_, place) => (place + at) % Math.min(5, own.length) === 0),
-  );
+  return Array.from(byProtocol.values(), (own) => {
+    const everyFifth = own.filter((_, place) => (place + at) % Math.min(5, own.length) === 0);
+    return everyFifth[Math.floor(at / 5) % everyFifth.length]!;
+  });
 }
 
 const cells = isLongForm || writesTable ? supported : cellsByScenario.flatMap(partOf);

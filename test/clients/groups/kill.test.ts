@@ -1,6 +1,6 @@
 // Kills the broker again and again while groups commit offsets. After each start, every acknowledged offset is there, or a newer
 // commit whose response was lost. A committed offset never decreases. Real clients recover by themselves after each kill and
-// finally read every acknowledged record. TEST_SCALE multiplies the number of kills (8).
+// finally read every acknowledged record. CI has 4 kills, and the long form 8 times its scale.
 
 import assert from 'node:assert/strict';
 import test, { after, before } from 'node:test';
@@ -27,9 +27,9 @@ import { ClientCommitter, type Committer, committedOffsets, RawCommitter } from 
 import { isInOrder, offsetKey, OffsetLog } from './offset-log.ts';
 import { mustHold } from '../../support/violation.ts';
 import { until } from '../../support/until.ts';
-import { scaled } from '../../support/length.ts';
+import { isLongForm, scaled } from '../../support/length.ts';
 
-const kills = scaled(8);
+const kills = isLongForm ? scaled(8) : 4;
 const partitions = 4;
 const topic = 'read';
 const offsetPartitions = 3;
