@@ -20,7 +20,7 @@ export const quick: readonly string[] = [
   'test/sim/{access/groups,registry/cluster,metrics/client-telemetry}.test.ts',
   'test/sim/operator/{schema-tenancy,mirror,broker-cluster-sign-on}.test.ts',
   'test/process/traps/{fetch,produce-batches,transactions}.test.ts',
-  'test/process/{cluster/failover,chaos/two-kills,hostile/frames-short}.test.ts',
+  'test/process/{cluster/failover,cluster/npm-clients,chaos/two-kills,hostile/frames-short}.test.ts',
   'test/process/{contract/schema-checks,registry/http,console/safety,testing/one-broker}.test.ts',
   'test/clients/golden/!(java-reads).test.ts',
   'test/clients/groups/{kafka-comparison,consumer-comparison}.test.ts',
