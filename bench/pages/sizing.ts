@@ -55,6 +55,7 @@ function exampleColumn(perCore: number, readCpuSecondsPerGb: number): Record<str
   return {
     'Busy cores for the writes': `${writeRate} ÷ ${figure(perCore)} = ${writeCores}`,
     'Busy cores for the reads': `${readGbRate} GB/s × ${figure(readCpuSecondsPerGb)} CPU-s/GB = ${readCores}`,
+    'Busy cores in all': `${writeCores} + ${readCores} ≈ ${cores}`,
     '**Brokers**': `${cores} ÷ ${busyShare}, rounded up, + 1 = **${brokers}**`,
     'Intake of each broker, and its network in': `${intake} MB/s`,
     'Writes of each disk': `${2 * intake} MB/s`,
