@@ -83,7 +83,7 @@ programs: $(INSTALLED)
 	  node $$installer >/dev/null || echo "$$installer has failed; the tests that need its programs say why"; \
 	done
 
-## lint: checks types, lint rules and format, and that generated files are up to date
+## lint: checks types, format, the house rules and the pages, and that generated files are up to date
 lint: $(INSTALLED)
 	node scripts/generate-protocol.ts --check
 	node scripts/generate-crds.ts --check
@@ -95,6 +95,7 @@ lint: $(INSTALLED)
 	tsc -p bin
 	oxlint --type-aware
 	biome format
+	node --test --test-reporter=dot test/rules/*.test.ts test/rules/docs/*.test.ts
 
 ## format: formats the code
 format: $(INSTALLED)

@@ -24,6 +24,8 @@ process.env['NODE_COMPILE_CACHE'] ??= resolve('node_modules/.cache/compiled');
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const fileLimit = here('../../test/support/file-limit.ts');
 const lowPriority = here('low-priority.ts');
+/** A simulation makes much short-lived garbage. A large young generation saves about a sixth of its CPU time. */
+const fillerFlags = ['--import', lowPriority, '--min-semi-space-size=64', '--max-semi-space-size=64'];
 const sharedProcess = here('shared-process.ts');
 
 const blocked: Kill = { reason: 'the process was killed: its event loop was blocked' };
@@ -91,7 +93,7 @@ export async function runTests(
     signal,
     // The name does not begin with CAUDAL_, because a broker rejects unknown variables that do.
     env: { ...process.env, TEST_FILE_LIMIT_MS: String(limitMs) },
-    execArgv: ['--import', fileLimit, ...(isFiller ? ['--import', lowPriority] : [])],
+    execArgv: ['--import', fileLimit, ...(isFiller ? fillerFlags : [])],
   }) as AsyncIterable<TestEvent>;
   const collector = new ResultCollector(files, isSimulated);
   const watchdog = new Watchdog(limitMs);

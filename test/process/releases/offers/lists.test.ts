@@ -1,3 +1,4 @@
+// The lists of the releases store only changes, and give back the offers of each release.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
