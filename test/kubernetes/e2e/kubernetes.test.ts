@@ -2,12 +2,13 @@
  * Caudal on a real Kubernetes, from `helm install` until nothing is left, with the commands of docs/kubernetes/operator.md. In between, the stories
  * run, a few at a time. They share the cluster and the operator, which cost more than any story.
  *
- * The runner names this suite in TEST_LEFT_OUT if the operator and its chart have not changed since all stories passed. Then only one story runs, in
- * its short form. It shows that the brokers of this checkout still work under the operator.
+ * The long form adds the stories whose features CI proves in other tests, with a real API server or with real brokers.
  */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
+import { readAuditLog } from '../../support/kubernetes/audit-log.ts';
+import { isLongForm } from '../../support/length.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { examplesFolder, fileOf, testedFiles } from './example-files.ts';
 import { exampleImageArchive } from './example-image.ts';
@@ -16,20 +17,28 @@ import { assertNotInstalled, inventory, removeAll } from './leftovers.ts';
 import { OutsideClient } from './outside-client.ts';
 import { sectionsOf } from './page.ts';
 import { skipOnOtherClusters, skipWithoutExampleImage, skipWithoutPlatform } from './platform.ts';
+import { operatorPod, type Pod } from './pods.ts';
 import { bootstrapOf } from './resources.ts';
 import { operatorNamespace, StoryPlatform } from './story-platform.ts';
 import { blockOf, commandOf, UserShell } from './shell.ts';
 import { describeBucket } from './stories/bucket.ts';
+import { describeBundle } from './stories/bundle.ts';
+import { describeEdge } from './stories/edge.ts';
 import { describeExamples, page, readme, shopNamespace } from './stories/examples.ts';
 import { describeFirstSteps, testWithoutOperator } from './stories/first-steps.ts';
 import { describeMistakes } from './stories/mistakes.ts';
+import { describeRepair } from './stories/repair.ts';
+import { describeSafety } from './stories/safety.ts';
 import { describeSecurity } from './stories/security.ts';
 import { describeSingleSignOn } from './stories/single-sign-on.ts';
+import { describeTeams } from './stories/teams.ts';
 import { describeThreeBrokers } from './stories/three-brokers.ts';
 import { describeTutorial } from './stories/tutorial.ts';
+import { describeVolumes } from './stories/volumes.ts';
 
 const skip = await skipWithoutPlatform();
 const skipElsewhere = await skipOnOtherClusters();
+const skipWithoutAudit = await skipOnOtherClusters('the tests cannot read the audit log of another cluster');
 const skipWithoutImage = await skipWithoutExampleImage();
 const skipWithoutClients = await skipWithout('java', 'go', 'python');
 /** The definitions stay after an uninstall, with their API services, so the resources stay too. */
@@ -37,21 +46,7 @@ const keptKinds = /^(CustomResourceDefinition|APIService|Namespace) /;
 /** More stories keep two cores so busy that a rolling restart comes close to its timeout. */
 const storiesAtOnce = 3;
 
-const isLeftOut = (process.env['TEST_LEFT_OUT'] ?? '').split(' ').includes('test/kubernetes');
-if (isLeftOut && skipElsewhere === false) describe('one story', oneStory);
-else describe('from installation to removal', { skip }, allStories);
-
-function oneStory(): void {
-  const shared = new StoryPlatform();
-  before(async () => {
-    await shared.start();
-    await shared.kube(operatorNamespace).install();
-  });
-  after(() => shared.stop());
-  describeThreeBrokers(shared, { isShort: true });
-}
-
-function allStories(): void {
+describe('from installation to removal', { skip }, () => {
   const shared = new StoryPlatform();
   let shop: Kube;
   let shell: UserShell;
@@ -59,7 +54,7 @@ function allStories(): void {
 
   before(async () => {
     const archive = skipElsewhere === false ? await exampleImageArchive() : undefined;
-    await shared.start();
+    await shared.start({ audit: true });
     if (archive !== undefined) await shared.environment.cluster?.loadImage(archive);
     shop = shared.kube(shopNamespace);
     untouched = await inventory(shop, [...shared.namespaces]);
@@ -80,15 +75,55 @@ function allStories(): void {
   });
 
   describe('in separate namespaces', { concurrency: storiesAtOnce }, () => {
-    // The first two are the longest, so they start at once.
+    // The longest start first.
     describeThreeBrokers(shared);
     describeExamples(shared);
-    describeFirstSteps(shared);
-    describeSecurity(shared);
-    describeSingleSignOn(shared);
     describeBucket(shared);
-    describeTutorial(shared);
+    describeSecurity(shared);
+    if (isLongForm) describeTutorial(shared);
     describeMistakes(shared);
+    describeSingleSignOn(shared);
+    describeFirstSteps(shared);
+  });
+
+  // These stories break no node, and leave the operator enough CPU time to renew its lease.
+  describe('in a company', () => {
+    let first: Pod;
+
+    before(async () => {
+      first = await operatorPod(shop);
+    });
+
+    describe('in separate namespaces', { concurrency: storiesAtOnce }, () => {
+      if (isLongForm) describeSafety(shared);
+      describeRepair(shared);
+      describeVolumes(shared);
+      if (isLongForm) describeEdge(shared);
+      if (isLongForm) describeTeams(shared);
+      describeBundle(shared);
+    });
+
+    test('the operator has not restarted meanwhile', async () => {
+      const { metadata, status } = await operatorPod(shop);
+      assert.equal(metadata.uid, first.metadata.uid);
+      const lastWords = await shop.operator(['logs', metadata.name, '--previous', '--tail=20']).catch(String);
+      assert.equal(
+        status.containerStatuses[0]!.restartCount,
+        first.status.containerStatuses[0]!.restartCount,
+        `${JSON.stringify(status.containerStatuses)}\n${lastWords}`,
+      );
+    });
+  });
+
+  test('the operator had the right for each of its requests', { skip: skipWithoutAudit }, async () => {
+    const all = await readAuditLog(shared.environment.cluster!.controlPlane.auditLog);
+    const requests = all.filter(({ namespace }) => namespace === operatorNamespace);
+    assert.ok(requests.some(({ resource }) => resource === 'statefulsets'));
+    // Admission answers with 403 too, for example in a namespace that is being deleted.
+    assert.deepEqual(
+      requests.filter(({ code, message }) => code === 403 && /User ".*" cannot /.test(message)),
+      [],
+    );
   });
 
   test('every file of the examples has a test', { skip: skipWithoutClients }, () => {
@@ -162,7 +197,7 @@ function allStories(): void {
     await removeAll(shop, [...shared.namespaces]);
     assert.deepEqual(await inventory(shop, [...shared.namespaces]), untouched);
   });
-}
+});
 
 /** Removes the finalizers of all remaining topics and groups, so that they can be deleted without an operator. */
 async function removeFinalizers(kube: Kube): Promise<void> {

@@ -26,25 +26,25 @@ export const threeBrokers = (spec: object = {}): object =>
 export class LoadedCluster {
   readonly load: Load;
   readonly #kube: Kube;
-  readonly #chain: Chain | undefined;
+  readonly #chain: Chain;
 
-  private constructor(kube: Kube, load: Load, chain: Chain | undefined) {
+  private constructor(kube: Kube, load: Load, chain: Chain) {
     this.#kube = kube;
     this.load = load;
     this.#chain = chain;
   }
 
-  static async start(kube: Kube, { hasChain = true }: { hasChain?: boolean } = {}): Promise<LoadedCluster> {
+  static async start(kube: Kube): Promise<LoadedCluster> {
     await kube.createNamespace();
     await kube.apply(threeBrokers(), topic('journal', partitions));
     await kube.wait('condition=Ready', brokers, 'topic/journal');
     const bootstrap = await bootstrapOf(kube, 'outside');
     const load = await Load.start({ bootstrap, topic: 'journal', partitions });
-    return new LoadedCluster(kube, load, hasChain ? await Chain.start(bootstrap, chainPauseMs) : undefined);
+    return new LoadedCluster(kube, load, await Chain.start(bootstrap, chainPauseMs));
   }
 
   async goesOn(): Promise<void> {
-    await Promise.all([this.load.goesOn(), this.#chain?.goesOn()]);
+    await Promise.all([this.load.goesOn(), this.#chain.goesOn()]);
   }
 
   async untilWhole(holds?: (broker: BrokerStatus) => boolean): Promise<readonly BrokerStatus[]> {
@@ -95,12 +95,12 @@ export class LoadedCluster {
 
   /** Checks all records, and stops the clients. Returns the counts, for the output of the test. */
   async verify(): Promise<string> {
-    const [acknowledged, copied] = await Promise.all([this.load.verify(), this.#chain?.verify()]);
+    const [acknowledged, copied] = await Promise.all([this.load.verify(), this.#chain.verify()]);
     await this.stop();
-    return `${acknowledged} records acknowledged, ${copied ?? 0} copied exactly once`;
+    return `${acknowledged} records acknowledged, ${copied} copied exactly once`;
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.load.stop(), this.#chain?.stop()]);
+    await Promise.all([this.load.stop(), this.#chain.stop()]);
   }
 }

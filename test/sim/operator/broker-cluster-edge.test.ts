@@ -1,4 +1,4 @@
-// Own certificates, routes and IP families of listeners, on Kubernetes in memory. test/kubernetes/e2e/company/edge.ts has a real proxy.
+// Own certificates, routes and IP families of listeners, on Kubernetes in memory. test/kubernetes/e2e/stories/edge.ts has a real proxy.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeFolder, temporaryFolder } from '../process.ts';
 import { kubernetesBinary, type KubernetesProgram, kubernetesPrograms } from './binaries.ts';
@@ -141,7 +141,9 @@ export class Cluster {
   /** Loads an image on each node, from an archive of `docker save`. */
   async loadImage(archive: string): Promise<void> {
     // Each import keeps a core busy, and has its own timeout.
-    for (const node of this.#nodes) await node.loadImage(archive);
+    const atOnce = availableParallelism();
+    for (let first = 0; first < this.#nodes.length; first += atOnce)
+      await Promise.all(this.#nodes.slice(first, first + atOnce).map((node) => node.loadImage(archive)));
   }
 
   /** Stops everything and removes the folder. */

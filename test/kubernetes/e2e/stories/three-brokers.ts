@@ -1,6 +1,6 @@
 /**
- * Three brokers in three zones under load: one roll, a lost zone, one scaling, one lost node, and a backup that is restored. No send of a
- * client with default settings fails, and no acknowledged record is lost. ../long/three-brokers.long.test.ts has more faults.
+ * Three brokers in three zones under load: one roll, one scaling, one lost node, and a backup that is restored. No send of a client with
+ * default settings fails, and no acknowledged record is lost. The long form also loses a zone, and ../long/three-brokers.long.test.ts has more faults.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -25,11 +25,7 @@ const skip = await skipWithout('java', 'go', 'python');
 const skipElsewhere = await skipOnOtherClusters();
 const backup = 'before-upgrade';
 
-/** The short story has only the lost node, and no clients with transactions. */
-export function describeThreeBrokers(
-  shared: StoryPlatform,
-  { isShort = false }: { isShort?: boolean } = {},
-): void {
+export function describeThreeBrokers(shared: StoryPlatform): void {
   describe('three brokers under load', { skip, concurrency: false }, () => {
     let kube: Kube;
     let cluster: LoadedCluster;
@@ -37,9 +33,12 @@ export function describeThreeBrokers(
 
     before(async () => {
       kube = shared.kube('caudal-e2e-three');
-      cluster = await LoadedCluster.start(kube, { hasChain: !isShort });
+      cluster = await LoadedCluster.start(kube);
     });
-    after(() => cluster?.stop());
+    after(async () => {
+      await cluster?.stop();
+      await kube?.kubectl(['delete', brokers, '--wait=false', '--ignore-not-found']);
+    });
 
     test('each broker votes from a zone of its own, and topics have three replicas without further settings', {
       skip: skipElsewhere,
@@ -52,43 +51,41 @@ export function describeThreeBrokers(
       await kube.wait('jsonpath={.status.replicas}=3', 'topic/journal');
     });
 
-    if (!isShort) {
-      example(['backup.yaml'], 'each volume gets a snapshot while clients write', skipElsewhere, async () => {
-        const definition = await volumeSnapshotDefinition();
-        await kube.kubectl(['create', '-f', definition]);
-        await kube.wait('condition=Established', '-f', definition);
-        acknowledgedByBackup = cluster.load.acknowledgedUntil();
-        await kube.kubectl(['apply', '-f', fileOf('backup.yaml')]);
-        // The test is the storage system, and may be slow.
-        await kube.patch(`brokerbackup/${backup}`, { withinSeconds: 600 });
-        const { status } = await kube.until<BrokerBackup>(
-          brokerBackups,
-          backup,
-          (found) => found.status?.volumes?.length === 3,
-        );
-        for (const { broker, snapshot } of status?.volumes ?? []) {
-          await kube.wait('create', `volumesnapshot/${snapshot}`);
-          await takeSnapshot(await kube.get<Pod>(`pod/main-${broker}-0`), shared.environment, snapshot);
-          await kube.patchStatus(`volumesnapshot/${snapshot}`, {
-            creationTime: new Date().toISOString(),
-            readyToUse: true,
-          });
-        }
-        await kube.wait('condition=Ready', `brokerbackup/${backup}`);
-      });
+    example(['backup.yaml'], 'each volume gets a snapshot while clients write', skipElsewhere, async () => {
+      const definition = await volumeSnapshotDefinition();
+      await kube.kubectl(['create', '-f', definition]);
+      await kube.wait('condition=Established', '-f', definition);
+      acknowledgedByBackup = cluster.load.acknowledgedUntil();
+      await kube.kubectl(['apply', '-f', fileOf('backup.yaml')]);
+      // The test is the storage system, and may be slow.
+      await kube.patch(`brokerbackup/${backup}`, { withinSeconds: 600 });
+      const { status } = await kube.until<BrokerBackup>(
+        brokerBackups,
+        backup,
+        (found) => found.status?.volumes?.length === 3,
+      );
+      for (const { broker, snapshot } of status?.volumes ?? []) {
+        await kube.wait('create', `volumesnapshot/${snapshot}`);
+        await takeSnapshot(await kube.get<Pod>(`pod/main-${broker}-0`), shared.environment, snapshot);
+        await kube.patchStatus(`volumesnapshot/${snapshot}`, {
+          creationTime: new Date().toISOString(),
+          readyToUse: true,
+        });
+      }
+      await kube.wait('condition=Ready', `brokerbackup/${backup}`);
+    });
 
-      test('an update reaches all brokers', async () => {
-        // Other clusters have no second image.
-        if (skipElsewhere !== false) return cluster.roll({ terminationGracePeriodSeconds: 61 });
-        await cluster.roll({ image: laterImage.name });
-        await kube.wait(`jsonpath={.status.version}=${laterImage.version}`, brokers);
-      });
+    test('an update reaches all brokers', async () => {
+      // Other clusters have no second image.
+      if (skipElsewhere !== false) return cluster.roll({ terminationGracePeriodSeconds: 61 });
+      await cluster.roll({ image: laterImage.name });
+      await kube.wait(`jsonpath={.status.version}=${laterImage.version}`, brokers);
+    });
 
-      testUnequalZones(() => ({ kube, cluster, environment: shared.environment }), skipElsewhere);
+    testUnequalZones(() => ({ kube, cluster, environment: shared.environment }), skipElsewhere);
 
-      test('five brokers share the data and the votes, then three of them take them back', () =>
-        cluster.scaleToFiveAndBack());
-    }
+    test('five brokers share the data and the votes, then three of them take them back', () =>
+      cluster.scaleToFiveAndBack());
 
     test(
       'a node is lost for ever: its broker gets an empty volume on another node of the zone',
@@ -100,7 +97,6 @@ export function describeThreeBrokers(
       context.diagnostic(await cluster.verify());
     });
 
-    if (isShort) return;
     test('the restored cluster has all records that were acknowledged before the backup', {
       skip: skipElsewhere,
     }, async () => {

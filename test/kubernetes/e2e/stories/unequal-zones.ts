@@ -8,6 +8,7 @@ import type { BrokerStatus } from '../../../../operator/api/v1alpha1/broker-clus
 import { hostLabel, poolLabel } from '../../../../operator/broker-cluster/objects/names.ts';
 import { conditionOf } from '../../../../operator/runtime/conditions.ts';
 import { type BrokerCluster, brokerClusters } from '../../../../operator/runtime/resources.ts';
+import { isLongForm } from '../../../support/length.ts';
 import { example, fileOf } from '../example-files.ts';
 import type { Kube } from '../kube.ts';
 import type { LoadedCluster } from '../loaded-cluster.ts';
@@ -113,11 +114,12 @@ async function removePool({ kube, cluster }: LoadedStory): Promise<void> {
   await kube.kubectl(['delete', 'pvc', '--selector', `${poolLabel}=${poolName}`, '--timeout=120s']);
 }
 
-/** Defines tests in the current suite, which must run them one after the other. */
+/** Defines tests in the current suite, which must run them one after the other. CI has only the first. */
 export function testUnequalZones(story: () => LoadedStory, skip: string | false): void {
   example(['large-nodes.yaml'], 'the API server accepts it', false, async () => {
     await story().kube.kubectl(['apply', '--dry-run=server', '-f', fileOf('large-nodes.yaml')]);
   });
+  if (!isLongForm) return;
   test(
     'with three of five brokers on one node, each knows its node, and WellSpread names no loss',
     { skip },

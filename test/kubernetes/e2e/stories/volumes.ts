@@ -17,9 +17,11 @@ import type { ClusterNode } from '../../../support/kubernetes/node.ts';
 import type { Kube } from '../kube.ts';
 import { Load } from '../load.ts';
 import { OutsideClient } from '../outside-client.ts';
+import { skipOnOtherClusters } from '../platform.ts';
 import { bootstrapOf, brokerCluster, clusterName, topic } from '../resources.ts';
 import type { StoryPlatform } from '../story-platform.ts';
 
+const skip = await skipOnOtherClusters('the story mounts a file system on a node');
 const resource = `brokercluster/${clusterName}`;
 const pod = `pod/${clusterName}-1-0`;
 const claim = `data-${clusterName}-1-0`;
@@ -96,7 +98,7 @@ async function grant(kube: Kube, node: ClusterNode, sizeMi: number): Promise<voi
 }
 
 export function describeVolumes(shared: StoryPlatform): void {
-  describe('a volume with a real limit', { concurrency: false }, () => {
+  describe('a volume with a real limit', { skip, concurrency: false }, () => {
     let kube: Kube;
     let node: ClusterNode;
     let load: Load;

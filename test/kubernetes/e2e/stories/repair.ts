@@ -8,10 +8,11 @@ import { pods } from '../../../../operator/runtime/resources.ts';
 import { skipWithout } from '../../../support/toolchain.ts';
 import { Load } from '../load.ts';
 import { brokers } from '../loaded-cluster.ts';
+import { skipOnOtherClusters } from '../platform.ts';
 import { bootstrapOf, brokerCluster, topic, untilWhole } from '../resources.ts';
 import type { StoryPlatform } from '../story-platform.ts';
 
-const skip = await skipWithout('java', 'go', 'python');
+const skip = (await skipOnOtherClusters()) || (await skipWithout('java', 'go', 'python'));
 const page = new URL('../../../../docs/kubernetes/repair.md', import.meta.url);
 const lostPods = ['main-1-0', 'main-3-0'];
 const partitions = 3;

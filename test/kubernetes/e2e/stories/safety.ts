@@ -9,10 +9,13 @@ import { type BrokerCluster, brokerClusters } from '../../../../operator/runtime
 import { skipWithout } from '../../../support/toolchain.ts';
 import type { Kube } from '../kube.ts';
 import { Load } from '../load.ts';
+import { skipOnOtherClusters } from '../platform.ts';
 import { bootstrapOf, brokerCluster, clusterName, topic, untilWhole } from '../resources.ts';
 import { type StoryPlatform, zones } from '../story-platform.ts';
 
-const skip = await skipWithout('java', 'go', 'python');
+const skip =
+  (await skipOnOtherClusters('another cluster has other zones')) ||
+  (await skipWithout('java', 'go', 'python'));
 const partitions = 3;
 
 const cluster = (replicas: number): object =>

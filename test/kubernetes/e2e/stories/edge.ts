@@ -20,11 +20,15 @@ import { skipWithout } from '../../../support/toolchain.ts';
 import { until, untilPasses } from '../../../support/until.ts';
 import { gatewayDefinitions } from '../foreign-definitions.ts';
 import type { Kube } from '../kube.ts';
+import { skipOnOtherClusters } from '../platform.ts';
 import { bootstrapOf, brokerCluster, clusterName, topic, untilWhole } from '../resources.ts';
 import { secretOf } from '../secure-client.ts';
 import type { StoryPlatform } from '../story-platform.ts';
 
-const skip = (await skipWithoutConda('traefik')) || (await skipWithout('go'));
+const skip =
+  (await skipOnOtherClusters('the proxy runs on this machine')) ||
+  (await skipWithoutConda('traefik')) ||
+  (await skipWithout('go'));
 const domain = 'kafka.test';
 const hosts = ['bootstrap', 'broker-1', 'broker-2'].map((name) => `${name}.${domain}`);
 /** A node may need more than a minute to update a mounted Secret. */
@@ -191,6 +195,8 @@ export function describeEdge(shared: StoryPlatform): void {
     after(async () => {
       await traefik?.stop('SIGKILL');
       await kube?.kubectl(['delete', `brokercluster/${clusterName}`, '--wait=false', '--ignore-not-found']);
+      // Their finalizers need the operator, which the end of all stories removes.
+      await kube?.kubectl(['delete', 'users', '--all']);
       await removeFolder(folder);
     });
 
