@@ -13,8 +13,8 @@ export const quick: readonly string[] = [
   `{${sourceFolders}}/**/!(smoke).test.ts`,
   'test/rules/**/*.test.ts',
   'test/support/{project-files,mutation/planted-bug}.test.ts',
-  'test/sim/{crash/store-crash-short,product/product-short,undelete/stories,remote/topic-restore}.test.ts',
-  'test/sim/{readers/retention,ordering/ordering,stories/near-reads}.test.ts',
+  'test/sim/{crash/store-crash-short,product/product-short,undelete/short-stories,remote/topic-restore}.test.ts',
+  'test/sim/{readers/growth,ordering/barriers,stories/near-reads}.test.ts',
   'test/sim/transactions/{txn-machine,txn-shard}.test.ts',
   'test/sim/{mirror/copy/records,mirror/forward/faults,cli/compare/records}.test.ts',
   'test/sim/{access/groups,registry/cluster,metrics/client-telemetry}.test.ts',
@@ -54,7 +54,7 @@ export const weights: readonly (readonly [Weight, readonly string[]])[] = [
 ];
 
 /** A short test spends most of its time on loading modules. So this many unit tests, or simulations, share a process. */
-const filesPerProcess = { unit: 80, simulation: 20 };
+const filesPerProcess = { unit: 80, simulation: 40 };
 /** A simulation with such a line changes a module for all tests of its process. So it gets a process of its own. */
 const changesProcess = /^(?:before|after|beforeEach|afterEach|mock\.\w+)\(/m;
 

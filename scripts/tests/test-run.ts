@@ -24,8 +24,10 @@ process.env['NODE_COMPILE_CACHE'] ??= resolve('node_modules/.cache/compiled');
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const fileLimit = here('../../test/support/file-limit.ts');
 const lowPriority = here('low-priority.ts');
+const untrackedPromises = here('untracked-promises.ts');
 /** A simulation makes much short-lived garbage. A large young generation saves about a sixth of its CPU time. */
-const fillerFlags = ['--import', lowPriority, '--min-semi-space-size=64', '--max-semi-space-size=64'];
+const largeYoungGeneration = ['--min-semi-space-size=64', '--max-semi-space-size=64'];
+const fillerFlags = ['--import', lowPriority, '--import', untrackedPromises, ...largeYoungGeneration];
 const sharedProcess = here('shared-process.ts');
 
 const blocked: Kill = { reason: 'the process was killed: its event loop was blocked' };

@@ -7,6 +7,9 @@ if (!(scale > 0 && scale < Infinity)) throw new Error(`the scale must be a numbe
 /** True under `make long`. Tests then also run the variants that repeat a proof with another client, version or mode. */
 export const isLongForm: boolean = given !== undefined;
 
+/** `few` in CI, and `all` in the long form: a count, or a list of variants. */
+export const inCi = <T>(few: T, all: T): T => (isLongForm ? all : few);
+
 /** The number of rounds, kills or inputs of a test that has `count` of them in CI. */
 export const scaled = (count: number): number => Math.ceil(count * scale);
 

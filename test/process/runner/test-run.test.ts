@@ -129,3 +129,19 @@ test('a filler runs at a low priority, with a longer time limit', async () => {
   );
   assert.equal(passed, 2, report);
 });
+
+test('the promises of a filler are not tracked, and an uncaught error still fails its test', async () => {
+  const { passed, failures, hasViolation, report } = await runOf(
+    `import assert from 'node:assert/strict';
+     import { executionAsyncId } from 'node:async_hooks';
+     import { test } from 'node:test';
+     const turn = () => new Promise(setImmediate);
+     test('rejects', () => { Promise.reject(new Error('lost')); return turn(); });
+     test('throws', () => { queueMicrotask(() => { throw new Error('fatal'); }); return turn(); });
+     test('untracked', async () => { await turn(); assert.equal(executionAsyncId(), 0); });`,
+    { weight: 'filler' },
+  );
+  const reasons = failures.map((failure) => `${failure.test}: ${failure.reason}`);
+  assert.deepEqual(reasons, ['rejects: Error: lost', 'throws: Error: fatal'], report);
+  assert.deepEqual([passed, hasViolation], [1, true]);
+});

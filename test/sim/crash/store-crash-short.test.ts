@@ -2,10 +2,11 @@
 
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
+import { inCi } from '../../support/length.ts';
 import { mapInOwnThread } from '../../support/own-thread.ts';
 import { cutWorkloads } from './cut-runs.ts';
 
-const cuts = 200;
+const cuts = inCi(60, 200);
 
 test(`${cuts} power cuts lose nothing that was acknowledged`, async () => {
   const [statistics] = await mapInOwnThread(import.meta.resolve('./cut-runs.ts'), cutWorkloads, [
