@@ -129,6 +129,8 @@ const config: OxlintConfig = {
       files: ['common/base/long.ts', 'broker/core/config/config-value.ts'],
       rules: { 'caudal/no-bigint': 'off' },
     },
+    // This rule needs strict types, which the JavaScript in bin does not have.
+    { files: ['bin/**'], rules: { 'typescript/no-useless-default-assignment': 'off' } },
     { files: longFiles, rules: { 'max-lines': 'off' } },
     { files: ['test/support/property.ts'], rules: { 'no-restricted-properties': 'off' } },
     { files: ['**/*.test.ts'], rules: real },
