@@ -37,9 +37,11 @@ test('JSON and YAML have the exact values, but no control characters', async () 
 test('a shell reads a quoted name as that name', () => {
   const names = ['plain-1', '', 'a b;echo c', "it's $HOME `x`", `${name}'\\x9b\\`];
   const script = `printf '%s\\0' ${names.map(shellWord).join(' ')}`;
-  const output = execFileSync('bash', ['-c', script], {
+  // The bash of macOS is too old for \u, and its users have zsh.
+  const isMac = process.platform === 'darwin';
+  const output = execFileSync(isMac ? 'zsh' : 'bash', ['-c', script], {
     encoding: 'utf8',
-    env: { ...process.env, LC_ALL: 'C.UTF-8' },
+    env: { ...process.env, LC_ALL: isMac ? 'en_US.UTF-8' : 'C.UTF-8' },
   });
   assert.deepEqual(output.split('\0').slice(0, -1), names);
 });
