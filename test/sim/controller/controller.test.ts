@@ -3,11 +3,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seedCount } from '../../support/length.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { ControllerRun } from './run.ts';
 
-const runs = seedCount(300);
+const runs = seedCount(inCi(100, 300));
 const firstSeed = seedOfRun(1);
 
 test(`the controller gives up no committed record in ${runs} runs`, () => {

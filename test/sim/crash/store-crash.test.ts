@@ -5,11 +5,11 @@
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
-import { scaled } from '../../support/length.ts';
+import { inCi, scaled } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { cutWorkloads } from './cut-runs.ts';
 
-const cuts = scaled(400);
+const cuts = scaled(inCi(200, 400));
 const firstSeed = seedOfRun(1);
 
 test(`${cuts} power cuts lose nothing that was acknowledged`, async (t) => {

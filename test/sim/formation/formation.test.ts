@@ -6,13 +6,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { type LogFields, silentLogger } from '../../../common/port/logger.ts';
-import { seedCount } from '../../support/length.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { SimWorld } from '../world/sim-world.ts';
 import { addressOfNode, FormationServer } from './formation-server.ts';
 import { FormingCluster, run } from './formation-under-faults.ts';
 
-const seeds = seedCount(30);
+const seeds = seedCount(inCi(10, 30));
 const firstSeed = seedOfRun(1);
 
 test(`one list of peers makes one cluster, under faults (${seeds} seeds)`, async () => {

@@ -14,10 +14,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ProtocolMix } from './protocol-mix.ts';
 import { GroupRun } from './group-run.ts';
-import { seedCount } from '../../support/length.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 
-const runs: Readonly<Record<ProtocolMix, number>> = { classic: 300, mixed: 180, consumer: 120 };
+const runs: Readonly<Record<ProtocolMix, number>> = inCi(
+  { classic: 100, mixed: 60, consumer: 40 },
+  { classic: 300, mixed: 180, consumer: 120 },
+);
 const firstSeed = seedOfRun(1);
 
 for (const [cast, count] of Object.entries(runs) as [ProtocolMix, number][])

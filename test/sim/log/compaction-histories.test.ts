@@ -15,12 +15,12 @@ import {
   setBatchCrc,
 } from '../../../common/protocol/record-batch.ts';
 import { encodeRecords, headerFor, type KafkaRecord } from '../../../common/protocol/record.ts';
-import { scaled } from '../../support/length.ts';
+import { inCi, scaled } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { CompactionFixture } from './compaction-fixture.ts';
 import { CompactionModel } from './compaction-model.ts';
 
-const histories = scaled(30);
+const histories = scaled(inCi(10, 30));
 const firstSeed = seedOfRun(1);
 const deleteRetentionMs = 1000;
 

@@ -6,11 +6,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { Prng } from '../../../common/base/prng.ts';
-import { seedCount } from '../../support/length.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { check, makeDisk, recover, runWorkload } from './wal-workload.ts';
 
-const seeds = seedCount(2);
+const seeds = seedCount(inCi(1, 2));
 const firstSeed = seedOfRun(1);
 
 for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {

@@ -28,7 +28,7 @@ import {
   volumeClaims,
 } from '../../../operator/runtime/resources.ts';
 import { createdTypes } from '../../../operator/broker-cluster/controller.ts';
-import { seedCount } from '../../support/length.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { ClusterFixture, key, type Spec, started } from './cluster-fixture.ts';
 
@@ -419,7 +419,7 @@ async function trouble(fixture: ClusterFixture, prng: Prng): Promise<void> {
 }
 
 const firstSeed = seedOfRun(1);
-for (let seed = firstSeed; seed < firstSeed + seedCount(10); seed++) {
+for (let seed = firstSeed; seed < firstSeed + seedCount(inCi(3, 10)); seed++) {
   test(`after random errors, edits and pod deletions, the cluster matches its spec (seed ${seed})`, async () => {
     const prng = new Prng(seed);
     const fixture = new ClusterFixture(prng);

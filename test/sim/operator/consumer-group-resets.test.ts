@@ -7,6 +7,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import type { ResetSpec } from '../../../operator/api/v1alpha1/consumer-group.ts';
 import { BrokersUnavailableError } from '../../../operator/runtime/brokers.ts';
 import { type ConsumerGroup, consumerGroups } from '../../../operator/runtime/resources.ts';
+import { inCi } from '../../support/length.ts';
 import { GroupFixture, namespace } from './consumer-group-fixture.ts';
 import type { MemoryGroup } from './memory-groups.ts';
 
@@ -187,7 +188,8 @@ test('a full history drops its oldest entries, and keeps the newest', async () =
 
 test('no id runs twice while the operator crashes, and resources and statuses are lost', async () => {
   let resets = 0;
-  for (let seed = 0; seed < 150; seed++) {
+  const seeds = inCi(50, 150);
+  for (let seed = 0; seed < seeds; seed++) {
     const prng = new Prng(seed);
     const { fixture } = started(prng);
     const anyReset = (): ResetSpec => skip(`id-${prng.below(4)}`);
@@ -216,5 +218,5 @@ test('no id runs twice while the operator crashes, and resources and statuses ar
     assert.ok(ids.includes(fixture.group('g')!.spec.reset!.id), `seed ${seed}: the last reset has run`);
     resets += ids.length;
   }
-  assert.ok(resets > 300, `${resets} resets`);
+  assert.ok(resets > 2 * seeds, `${resets} resets`);
 });

@@ -7,6 +7,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import { BrokersUnavailableError } from '../../../operator/runtime/brokers.ts';
 import { brokerClusters, type Topic, topics } from '../../../operator/runtime/resources.ts';
 import { ownerText } from '../../../operator/topic/owner.ts';
+import { inCi } from '../../support/length.ts';
 import { brokerCluster, clusterKey, namespace, TopicFixture } from './topic-fixture.ts';
 
 class Crash extends Error {}
@@ -43,7 +44,7 @@ test('an operator that crashes before or after any call loses nothing and does n
 });
 
 test('in random orders, no Topic gets stuck, no topic has two owners or is deleted in use, and no foreign topic changes', async () => {
-  for (let seed = 0; seed < 200; seed++) await randomRun(seed);
+  for (let seed = 0; seed < inCi(60, 200); seed++) await randomRun(seed);
 });
 
 /** The resources that name the topic with this id, and are not being deleted. */

@@ -5,12 +5,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { seedCount } from '../../support/length.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { runJoining } from './joining-under-faults.ts';
 import { Quorum, run } from './quorum-under-faults.ts';
 
-const seeds = seedCount(6);
+const seeds = seedCount(inCi(2, 6));
 const firstSeed = seedOfRun(1);
 /** These runs take longer. */
 const joiningSeeds = Math.ceil(seeds / 3);

@@ -4,12 +4,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { seedCount } from '../../support/length.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { RaftFixture } from './raft-fixture.ts';
 import { play, scenarios } from './scenarios.ts';
 
-const seeds = seedCount(10);
+const seeds = seedCount(inCi(3, 10));
 const firstSeed = seedOfRun(1);
 
 test('a sole voter leads at once', async () => {

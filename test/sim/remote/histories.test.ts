@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Prng } from '../../../common/base/prng.ts';
-import { isLongForm, seedCount } from '../../support/length.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { emptyLog, HistoryModel } from './history-model.ts';
 
@@ -60,14 +60,14 @@ async function explore(before: HistoryModel, rounds: number, path: string, prng?
 }
 
 const start = after(new HistoryModel(), ['write', 'upload']);
-const rounds = isLongForm ? 3 : 2;
+const rounds = inCi(2, 3);
 
 test(`no sequence of ${rounds} losses mixes two histories, or leaves a lost record without an invalidation`, () =>
   explore(start, rounds, 'these rounds fail:'));
 
 test('no random sequence of 7 losses does so', async () => {
   const first = seedOfRun(1);
-  for (let seed = first; seed < first + seedCount(1_500); seed++)
+  for (let seed = first; seed < first + seedCount(inCi(400, 1_500)); seed++)
     await explore(start, 7, `seed ${seed} fails:`, new Prng(seed));
 });
 

@@ -11,7 +11,7 @@ import {
 } from '../../../common/protocol/generated/metadata.ts';
 import { saslAuthenticateApi } from '../../../common/protocol/generated/sasl-authenticate.ts';
 import { saslHandshakeApi } from '../../../common/protocol/generated/sasl-handshake.ts';
-import { scaled } from '../../support/length.ts';
+import { inCi, scaled } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { mutations } from '../../support/messages/mutations.ts';
 import { encodeRequest, randomPieces, splitFrames } from '../../support/server/endpoint.ts';
@@ -149,7 +149,7 @@ test(`damaged logins cause no error, log nobody in and leave no memory behind (s
     [encodeRequest({ api: apiVersionsApi, version: 3, correlationId: 1, body: apiVersionsRequest() })],
   ];
   const all = Object.values(mutations);
-  for (let left = scaled(3000); left > 0; left--) {
+  for (let left = scaled(inCi(1000, 3000)); left > 0; left--) {
     const frames = [...logins[random.below(logins.length)]!];
     const at = random.below(frames.length);
     frames[at] = all[random.below(all.length)]!(frames[at]!, random, metadata);

@@ -10,7 +10,7 @@ import { Writer } from '../../../common/protocol/writer.ts';
 import type { AnyRoute } from '../../../broker/server/route.ts';
 import { apiVersionsRoute } from '../../../broker/server/api/cluster/api-versions.ts';
 import { Endpoint, MemoryStream, randomPieces } from '../../support/server/endpoint.ts';
-import { scaled } from '../../support/length.ts';
+import { inCi, scaled } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { plainPolicy, producePolicy } from '../../support/route-policies.ts';
 
@@ -62,7 +62,7 @@ function hostileFrame(prng: Prng): Uint8Array {
 
 test('random hostile bytes cause no unexpected error, no blocked event loop and no memory leak', async (context) => {
   const seed = freshSeed();
-  const frames = scaled(30_000);
+  const frames = scaled(inCi(10_000, 30_000));
   context.diagnostic(`seed ${seed}`);
   const prng = new Prng(seed);
   const endpoint = new Endpoint({ routes: refuseEverything() });

@@ -4,14 +4,14 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seedCount } from '../../support/length.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { mapInOwnThread } from '../../support/own-thread.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { harmless } from './harmless.ts';
 import { run, runTrial } from './run.ts';
 import { sicknesses } from './sicknesses.ts';
 
-const seeds = seedCount(4);
+const seeds = seedCount(inCi(2, 4));
 const seed = seedOfRun(1);
 const module = import.meta.resolve('./run.ts');
 

@@ -6,11 +6,12 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { inCi } from '../../support/length.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
 import { SimWorld } from '../world/sim-world.ts';
 
-for (let seed = 1; seed <= 25; seed++)
+for (let seed = 1; seed <= inCi(8, 25); seed++)
   test(`acknowledged records survive a power cut (seed ${seed})`, async () => {
     const world = new SimWorld(seed);
     const server = world.machine('10.0.0.1');

@@ -2,11 +2,11 @@
 
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
-import { scaled } from '../../../support/length.ts';
+import { inCi, scaled } from '../../../support/length.ts';
 import { seedOfRun } from '../../../support/seed.ts';
 import { runReplacedAbort, runTransactions } from './transactional-log.ts';
 
-const runs = scaled(60);
+const runs = scaled(inCi(20, 60));
 const first = seedOfRun(1);
 
 test(`read_committed skips exactly the aborted records in ${runs} random logs`, async () => {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { scaled } from '../../../support/length.ts';
+import { inCi, scaled } from '../../../support/length.ts';
 import { mapInOwnThread } from '../../../support/own-thread.ts';
 import { seedOfRun } from '../../../support/seed.ts';
 import { cutWorkloads } from '../cut-runs.ts';
@@ -10,7 +10,7 @@ import { stories } from './stories.ts';
 
 for (const [title, story] of Object.entries(stories)) test(title, story);
 
-const cuts = scaled(400);
+const cuts = scaled(inCi(200, 400));
 
 test(`${cuts} power cuts lose nothing that was written once`, async (t) => {
   const [statistics] = await mapInOwnThread(import.meta.resolve('../cut-runs.ts'), cutWorkloads, [

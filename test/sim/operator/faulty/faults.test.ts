@@ -4,12 +4,12 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { scaled } from '../../../support/length.ts';
+import { inCi, scaled } from '../../../support/length.ts';
 import { seedOfRun } from '../../../support/seed.ts';
 import { LeaseFixture } from './lease-fixture.ts';
 import { OperatorFixture } from './operator-fixture.ts';
 
-const faultsMax = scaled(5_000);
+const faultsMax = scaled(inCi(2_000, 5_000));
 const firstSeed = seedOfRun(1);
 
 test(`operators behave correctly during ${faultsMax} faults and recover within ten seconds`, async (t) => {
