@@ -7,6 +7,9 @@ import { type AsyncHook, createHook } from 'node:async_hooks';
 import { afterEach, beforeEach } from 'node:test';
 import { isMainThread } from 'node:worker_threads';
 
+/** An uncaught error may have broken what its test waits for. The process ends if the test still runs after this time. */
+const graceMs = 5_000;
+
 /** The async hooks that are enabled while `work` runs. Node offers no other way to get that of its runner. */
 function hooksEnabledBy(work: () => void): AsyncHook[] {
   const prototype = Object.getPrototypeOf(createHook({})) as { enable: (this: AsyncHook) => AsyncHook };
@@ -22,15 +25,25 @@ function hooksEnabledBy(work: () => void): AsyncHook[] {
 }
 
 if (isMainThread) {
+  let running = '';
   // The first call of `node:test` starts the runner.
   const hooks = hooksEnabledBy(() =>
-    beforeEach(() => {
+    beforeEach(({ fullName }) => {
+      running = fullName;
       for (const hook of hooks) hook.disable();
     }),
   );
   const uncaught: unknown[] = [];
-  process.on('uncaughtException', (error) => uncaught.push(error));
-  process.on('unhandledRejection', (error) => uncaught.push(error));
+  const onUncaught = (error: unknown): void => {
+    uncaught.push(error);
+    setTimeout(() => {
+      if (!uncaught.includes(error)) return;
+      console.error(`the test "${running}" has not ended after an uncaught error:`, error);
+      process.exit(1);
+    }, graceMs).unref();
+  };
+  process.on('uncaughtException', onUncaught);
+  process.on('unhandledRejection', onUncaught);
   afterEach(() => {
     const errors = uncaught.splice(0);
     if (errors.length > 0) throw errors[0];

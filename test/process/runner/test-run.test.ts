@@ -145,3 +145,12 @@ test('the promises of a filler are not tracked, and an uncaught error still fail
   assert.deepEqual(reasons, ['rejects: Error: lost', 'throws: Error: fatal'], report);
   assert.deepEqual([passed, hasViolation], [1, true]);
 });
+
+test('a filler ends with the uncaught error that keeps its test from ending', async () => {
+  const { hasViolation, report } = await runOf(
+    fileWith(`test('waits', () => new Promise(() => setImmediate(() => { throw new Error('fatal'); })));`),
+    { weight: 'filler' },
+  );
+  assert.match(report, /the test "waits" has not ended after an uncaught error: Error: fatal/);
+  assert.equal(hasViolation, true);
+});
