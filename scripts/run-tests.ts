@@ -71,9 +71,15 @@ function printResult({ files }: TestJob, run: TestRun): void {
   if (run.report !== '') say(run.report);
 }
 
+async function runOnce(job: TestJob): Promise<TestRun> {
+  const run = await runTests(job, signal);
+  printResult(job, run);
+  times.push(...timesOf(job.files, run));
+  return run;
+}
+
 /** Counts the final result of a job. */
 function count(run: TestRun): void {
-  times.push(...timesOf(run));
   Object.assign(costs, run.costs);
   counts.passed += run.passed;
   counts.skipped += run.skipped.length;
@@ -88,8 +94,7 @@ async function runJob(job: TestJob): Promise<void> {
     failures.push(...job.files.map((file) => ({ file, test: 'not run' })));
     return;
   }
-  const run = await runTests(job, signal);
-  printResult(job, run);
+  const run = await runOnce(job);
   if (mayRepeat(run)) toRepeat.set(job, run);
   else count(run);
 }
@@ -98,9 +103,7 @@ async function runJob(job: TestJob): Promise<void> {
 async function repeat(job: TestJob, first: TestRun): Promise<void> {
   if (signal.aborted) return count(first);
   repeats.push(...first.failures.map((failure) => `repeated after ${failure.fault}: ${titled(failure)}`));
-  const run = await runTests({ ...job, weight: 'alone' }, signal);
-  printResult(job, run);
-  count(run);
+  count(await runOnce({ ...job, weight: 'alone' }));
 }
 
 const loads = [loadPerProcessor()];

@@ -13,7 +13,7 @@ test('two runs add up their counts, and the minutes of each suite', async (t) =>
       passed: 5,
       failed: 1,
       skipped: 2,
-      times: timesOf({ costs, seconds }),
+      times: timesOf(Object.keys(costs), { costs, seconds }),
       wallSeconds: seconds,
       busySeconds: 2 * seconds,
     });
@@ -32,4 +32,10 @@ test('two runs add up their counts, and the minutes of each suite', async (t) =>
       ['the whole machine', '3.0', '6.0'],
     ],
   );
+});
+
+test('a killed process counts with its wall time', () => {
+  assert.deepEqual(timesOf(['test/sim/a.test.ts'], { costs: {}, seconds: 1_800 }), [
+    { suite: 'test/sim', cpuSeconds: 0, wallSeconds: 1_800 },
+  ]);
 });

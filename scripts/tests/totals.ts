@@ -37,12 +37,15 @@ export interface Totals {
 export const busySeconds = (): number =>
   cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
 
-/** The times of each file of a process. The files share its wall time equally. */
-export function timesOf({ costs, seconds }: Pick<TestRun, 'costs' | 'seconds'>): Times[] {
-  return Object.entries(costs).map(([path, cpuSeconds], _, all) => ({
+/** The times of each file of a process. The files share its wall time equally. A killed process reports no CPU time. */
+export function timesOf(
+  files: readonly string[],
+  { costs, seconds }: Pick<TestRun, 'costs' | 'seconds'>,
+): Times[] {
+  return files.map((path) => ({
     suite: shares.find(([suite]) => isInside(path, suite))?.[0] ?? 'unit tests',
-    cpuSeconds,
-    wallSeconds: seconds / all.length,
+    cpuSeconds: costs[path] ?? 0,
+    wallSeconds: seconds / files.length,
   }));
 }
 
