@@ -6,7 +6,13 @@ import assert from 'node:assert/strict';
 import { posix } from 'node:path';
 import test from 'node:test';
 import { acceptsAnyError } from './tidy/assertions.ts';
-import { borrowedHelpers, crowdedFolders, misplacedTests, testCodeForUsers } from './tidy/folders.ts';
+import {
+  borrowedHelpers,
+  crowdedFolders,
+  misnamedFolders,
+  misplacedTests,
+  testCodeForUsers,
+} from './tidy/folders.ts';
 import { type Layer, layers, layerViolations, featureUses } from './tidy/layers.ts';
 import { unaskedNodeInternals } from './tidy/node-internals.ts';
 import { isOutsideLayers, isTypeScript, type SourceFile, trackedFiles } from '../support/repository.ts';
@@ -134,6 +140,13 @@ test('a folder has at most 25 source files', () => {
   assert.equal(crowdedFolders(many(26)).length, 1);
   assert.deepEqual(crowdedFolders([...many(25), 'broker/x/0.test.ts', 'broker/x/y/0.ts']), []);
   assert.deepEqual(crowdedFolders(typescript.map(({ path }) => path)), []);
+});
+
+test('the folders of TypeScript files have names in kebab-case', () => {
+  assert.deepEqual(misnamedFolders(['a.ts', 'broker/log-store/a.ts', 'broker/logStore/a.ts']), [
+    'broker/logStore',
+  ]);
+  assert.deepEqual(misnamedFolders(typescript.map(({ path }) => path)), []);
 });
 
 test('the top folder of a test tells what it needs', () => {

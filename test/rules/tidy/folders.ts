@@ -1,4 +1,4 @@
-/** Rules for folders: the number of their files, what the tests in them may need, where shared test code lives, and who may use it. */
+/** Rules for folders: their names, the number of their files, what the tests in them may need, where shared test code lives, and who may use it. */
 import { posix } from 'node:path';
 
 import { resolveImport } from './layers.ts';
@@ -14,6 +14,12 @@ export function crowdedFolders(paths: readonly string[]): string[] {
     .filter(([, files]) => files.length > folderFilesMax)
     .map(([folder, files]) => `${folder}: ${files.length} source files, ${folderFilesMax} are the limit`);
 }
+
+/** Folders whose path is not in kebab-case. The linter checks only the name of a file. */
+export const misnamedFolders = (paths: readonly string[]): string[] =>
+  [...new Set(paths.map((path) => posix.dirname(path)))].filter(
+    (folder) => folder !== '.' && !/^[a-z0-9]+(?:[-./][a-z0-9]+)*$/.test(folder),
+  );
 
 const brokerProcess = /^test\/support\/(?:caudal|peer)\.ts$/;
 const foreignProgram = /^test\/support\/programs\//;
