@@ -34,7 +34,7 @@ run: build
 cluster: build
 	@exec bin/caudal dev --brokers 3 --data-dir $(DATA)/cluster
 
-## test: tests each claim in a short form; needs only make and Node
+## test: runs the unit tests, and most claims in a short form; needs only make and Node
 test: build
 	node scripts/run-tests.ts quick
 
