@@ -1,10 +1,8 @@
 // The order in which waiters are called, and that the queue does not keep them afterwards.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setImmediate as turn } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import type { Offset } from '../../../common/base/brand.ts';
+import { survivorsOf } from '../../../test/support/garbage.ts';
 import { AckQueue, type AckWaiter } from './ack-queue.ts';
 
 const waiterOf = (calls: string[]): AckWaiter => ({
@@ -32,11 +30,6 @@ test('an acknowledged waiter is collected while later ones still wait', async ()
     return new WeakRef(waiter);
   });
   queue.acknowledge(97 as Offset);
-  // A WeakRef keeps its target until the end of the turn.
-  await turn();
-  setFlagsFromString('--expose-gc');
-  (runInNewContext('gc') as () => void)();
-  const kept = waiters.flatMap((waiter, at) => (waiter.deref() === undefined ? [] : [at + 1]));
-  assert.deepEqual(kept, [98, 99, 100]);
+  assert.deepEqual(await survivorsOf(waiters), [97, 98, 99]);
   assert.equal(queue.isEmpty, false);
 });

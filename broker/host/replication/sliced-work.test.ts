@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { SlicedWork } from './sliced-work.ts';
 import { TurnBudget } from '../../../common/port/turn-budget.ts';
 import { SimTimers } from '../../../test/sim/world/sim-timers.ts';
+import { survivorsOf } from '../../../test/support/garbage.ts';
 
 /** Work with two steps a turn. `ran` has the name of each step, in capitals if it ran late. */
 function setUp() {
@@ -55,4 +56,18 @@ test('after close, no step waits', () => {
   work.close();
   run('def');
   assert.equal(ran(), 'abCdef');
+});
+
+test('a finished step is collected while later ones still wait', async () => {
+  const { work, run, runSlice } = setUp();
+  run('ab');
+  const steps = Array.from('cdef', (name) => {
+    const step = (): void => void name;
+    work.run(step);
+    return new WeakRef(step);
+  });
+  // The budget is spent after each of these steps.
+  await runSlice();
+  assert.deepEqual(await survivorsOf(steps), [1, 2, 3]);
+  work.finish();
 });

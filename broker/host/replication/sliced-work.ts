@@ -10,8 +10,8 @@ export class SlicedWork {
   readonly #timers: Pick<Timers, 'atEndOfTurn' | 'budget'>;
   #stepsPerTurn: number;
   #stepsInTurn = 0;
-  /** The steps from `#next` on wait. */
-  #queue: Step[] = [];
+  /** The steps from `#next` on wait. The places before it are empty, so that a finished step keeps nothing in memory. */
+  #queue: (Step | undefined)[] = [];
   #next = 0;
   #isWorking = false;
   #done: PromiseWithResolvers<void> | undefined;
@@ -67,7 +67,9 @@ export class SlicedWork {
 
   #runWaiting(mustPause: () => boolean): void {
     while (this.#next < this.#queue.length) {
-      this.#queue[this.#next++]!(true);
+      const step = this.#queue[this.#next]!;
+      this.#queue[this.#next++] = undefined;
+      step(true);
       if (mustPause()) break;
     }
     if (this.#next < this.#queue.length) return;
