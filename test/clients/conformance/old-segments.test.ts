@@ -13,6 +13,7 @@ import { setFeatureLevel } from '../../../client/admin/features.ts';
 import { type FetchedBatch, splitBatches } from '../../../client/batch-decoder.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { earliestTimestamp, listOffsets } from '../../../client/offsets.ts';
+import type { Acks } from '../../../client/produce-request.ts';
 import { Producer } from '../../../client/producer.ts';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import { nodeCompression } from '../../../common/os/compression.ts';
@@ -60,16 +61,19 @@ async function create(client: Cluster, name: string, configs: Record<string, str
   );
 }
 
-/** Writes one batch, and returns the format in which the leader has stored it. Kafka keeps the codec. */
+/**
+ * Writes one batch, and returns the format in which the leader has stored it. Kafka keeps the codec. With acks=all, consumers see the
+ * batch at once, and it survives a kill. But the producer is then idempotent, which the formats 0 and 1 do not allow.
+ */
 async function write(
   client: Cluster,
   leader: { readonly dataFolder: string },
   topic: Topic,
-  codec: CompressionName,
+  { codec, acks }: { readonly codec: CompressionName; readonly acks: Acks },
 ): Promise<number> {
   const ports = { crc32c: nodeCrc32c, compression: nodeCompression };
   const producer = await Producer.open(client, topic, {
-    acks: 1,
+    acks,
     codec,
     codecs: ports,
     deliveryTimeoutMs: 120_000,
@@ -132,7 +136,8 @@ async function fill(kafka: OldKafka, client: Cluster): Promise<void> {
   const writeEachCodec = async (topic: Topic, format: number): Promise<void> => {
     await set(client, topic, { 'message.format.version': formatVersions[format]! });
     // Kafka applies a setting some time after it has confirmed it.
-    for (const codec of codecs) await untilEqual(() => write(client, kafka, topic, codec), format);
+    for (const codec of codecs)
+      await untilEqual(() => write(client, kafka, topic, { codec, acks: 1 }), format);
   };
   for (const format of [0, 1, 2, 1]) await writeEachCodec('mixed', format);
   for (const format of [0, 0]) await writeEachCodec('expiring', format);
@@ -217,7 +222,7 @@ describe('segments of the formats 0 and 1', { skip }, () => {
     t.after(() => cluster.close());
     await cluster.untilJoined(9);
     for (const topic of topics) await cluster.moveTopic(topic, [9, 1]);
-    await write(cluster.orders.client, caudal, 'mixed', 'none');
+    await write(cluster.orders.client, caudal, 'mixed', { codec: 'none', acks: -1 });
     await assertServesAll(caudal.bootstrap);
     assert.deepEqual(await kindsIn(caudal.dataFolder, 'mixed'), kindsOf(2));
     await cluster.moveTopic('mixed', [1, 9]);
@@ -250,7 +255,7 @@ describe('segments of the formats 0 and 1', { skip }, () => {
     t.after(() => caudal.remove());
     const client = ownClient(caudal.bootstrap, patient);
     t.after(() => client.close());
-    await write(client, caudal, 'mixed', 'none');
+    await write(client, caudal, 'mixed', { codec: 'none', acks: -1 });
     await caudal.kill();
     await caudal.start();
     await assertServesAll(caudal.bootstrap);
