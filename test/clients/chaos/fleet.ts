@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { goDriver } from '../../support/programs/go.ts';
-import { compileJava, smallJvm } from '../../support/programs/java.ts';
+import { compileJava, kafkaJvm } from '../../support/programs/java.ts';
 import { adopt, stopChild } from '../../support/process.ts';
 import { pythonInterpreter } from '../../support/programs/python.ts';
 import type { Tool } from '../../support/toolchain.ts';
@@ -53,7 +53,7 @@ export const javaClient: EnduranceClient = {
   idempotent: true,
   program: async () => {
     const classPath = await compileJava('endurance', [join(programs, 'Endurance.java')]);
-    return { command: 'java', args: [...smallJvm(128), '-cp', classPath, 'Endurance'] };
+    return { command: 'java', args: [...kafkaJvm(128), '-cp', classPath, 'Endurance'] };
   },
 };
 

@@ -5,7 +5,7 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { goDriver } from '../../support/programs/go.ts';
-import { compileJava, smallJvm } from '../../support/programs/java.ts';
+import { compileJava, kafkaJvm } from '../../support/programs/java.ts';
 import { pythonDrivers, pythonInterpreter } from '../../support/programs/python.ts';
 import type { Tool } from '../../support/toolchain.ts';
 import { type ClientSecurity, javaProperties, librdkafkaProperties, noSecurity } from './client-security.ts';
@@ -75,7 +75,7 @@ export const java: ClientKind = {
     const classPath = await javaDriverClassPath();
     const allowed = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${security.tokenUrl ?? ''}`;
     const args = ['-cp', classPath, 'JavaClientDriver', ...argumentsOf(bootstrap, javaProperties(security))];
-    return new DriverClient('java', 'java', [...smallJvm(), allowed, ...args]);
+    return new DriverClient('java', 'java', [...kafkaJvm(), allowed, ...args]);
   },
 };
 

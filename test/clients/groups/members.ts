@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer } from '@platformatic/kafka';
 import { Kafka, logLevel } from 'kafkajs';
 import { goDriver } from '../../support/programs/go.ts';
-import { compileJava, smallJvm } from '../../support/programs/java.ts';
+import { compileJava, kafkaJvm } from '../../support/programs/java.ts';
 import { JsonLines } from '../../support/json-lines.ts';
 import { pythonInterpreter } from '../../support/programs/python.ts';
 import type { Tool } from '../../support/toolchain.ts';
@@ -201,7 +201,7 @@ export async function javaMember(
   ...configs: readonly string[]
 ): Promise<ProgramMember> {
   const classPath = await compileJava('group-member', [join(here, 'GroupMember.java')]);
-  const args = [...smallJvm(128), '-cp', classPath, 'GroupMember', bootstrap, groupId, kind, subscription];
+  const args = [...kafkaJvm(128), '-cp', classPath, 'GroupMember', bootstrap, groupId, kind, subscription];
   return new ProgramMember('java', [...args, ...configs]);
 }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { JsonLines, type JsonObject } from '../../support/json-lines.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { compileJava, smallJvm } from '../../support/programs/java.ts';
+import { compileJava, kafkaJvm } from '../../support/programs/java.ts';
 
 export type Config = Readonly<Record<string, string | number | boolean>>;
 
@@ -84,7 +84,7 @@ export class ShareDriver {
     const sources = ['ShareDriver.java', 'WorkerPool.java'].map((file) => join(import.meta.dirname, file));
     const classPath = await compileJava('share-driver', sources);
     return new ShareDriver(
-      new JsonLines('java', [...smallJvm(512), '-cp', classPath, 'ShareDriver', bootstrap]),
+      new JsonLines('java', [...kafkaJvm(512), '-cp', classPath, 'ShareDriver', bootstrap]),
     );
   }
 

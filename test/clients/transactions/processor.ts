@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buildGo } from '../../support/programs/go.ts';
-import { compileJava, smallJvm } from '../../support/programs/java.ts';
+import { compileJava, kafkaJvm } from '../../support/programs/java.ts';
 import { adopt, stopChild } from '../../support/process.ts';
 import { pythonInterpreter } from '../../support/programs/python.ts';
 import type { Tool } from '../../support/toolchain.ts';
@@ -26,7 +26,7 @@ export const processorKinds: readonly ProcessorKind[] = [
     tools: ['java'],
     command: async () => {
       const classPath = await compileJava('processor', [join(programs, 'Processor.java')]);
-      return ['java', ...smallJvm(128), '-cp', classPath, 'Processor'];
+      return ['java', ...kafkaJvm(128), '-cp', classPath, 'Processor'];
     },
   },
   {

@@ -2,10 +2,11 @@
  * Java for tests: the jars of Apache Kafka 4.4 by Maven, and our own Java programs compiled against them.
  * Both live in the cache; the version is the one that kafka/pom.xml pins.
  */
+import { existsSync } from 'node:fs';
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cached, stampOf } from '../cache.ts';
+import { cached, cacheRoot, stampOf } from '../cache.ts';
 import { mustRun } from '../process.ts';
 
 export const kafkaVersion = '4.4.0';
@@ -53,9 +54,9 @@ export function kafkaJars(): Promise<string> {
   return mavenJars(`kafka-${kafkaVersion}`, join(configurationFolder, 'pom.xml'));
 }
 
-/** A class path of jars that log to stderr: the logging configuration comes first. */
+/** A class path of jars that log to stderr. The jars come first, because an archive of classes fits only the start of a class path. */
 export function classPathOf(jars: string): string {
-  return `${configurationFolder}:${jars}/*`;
+  return `${jars}/*:${configurationFolder}`;
 }
 
 /** The class path for all official classes. */
@@ -79,11 +80,24 @@ export async function compileJava(
       timeoutMs: 120_000,
     });
   });
-  return `${classes}:${classPath}`;
+  return `${classPath}:${classes}`;
 }
 
 /** Flags of short-lived JVMs: a small heap, no second compiler tier and no verification of classes make them start sooner. */
 export function smallJvm(heapMb = 256): string[] {
   const unverified = ['-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote'];
   return [`-Xmx${heapMb}m`, '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto', ...unverified];
+}
+
+/** The file that class-archive.ts makes. */
+export const classArchive = (): string => join(cacheRoot(), `kafka-${kafkaVersion}-classes`, 'classes.jsa');
+
+/**
+ * Flags of a short-lived JVM whose class path begins with `kafkaClassPath()`. It loads its classes from the archive if there is one.
+ * Java ignores an archive of other jars or of another version of Java. Its warning about that would go to stdout, so it is off.
+ */
+export function kafkaJvm(heapMb = 256): string[] {
+  const archive = classArchive();
+  const sharing = existsSync(archive) ? [`-XX:SharedArchiveFile=${archive}`, '-Xlog:cds*=off'] : [];
+  return [...smallJvm(heapMb), ...sharing];
 }

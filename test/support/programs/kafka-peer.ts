@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cached, stampOf } from '../cache.ts';
 import { type BrokerHost, thisMachine } from '../caudal.ts';
-import { kafkaClassPath, kafkaVersion, smallJvm } from './java.ts';
+import { kafkaClassPath, kafkaJvm, kafkaVersion } from './java.ts';
 import { MachineFault } from '../machine-fault.ts';
 import { patienceMs } from '../patience.ts';
 import {
@@ -55,7 +55,7 @@ export async function startKafka(options: KafkaOptions = {}): Promise<KafkaPeer>
     settings: options.settings ?? {},
   });
   await writeFile(join(workFolder, 'server.properties'), properties);
-  const jvmFlags = options.jvmFlags ?? smallJvm(options.heapMb ?? 512);
+  const jvmFlags = options.jvmFlags ?? kafkaJvm(options.heapMb ?? 512);
   const node = new KafkaPeer({ workFolder, dataFolder, ports, jvmFlags, host: thisMachine });
   return startedOrRemoved(node).catch((cause: unknown) => {
     // Caudal may have written a given folder. If Kafka rejects it, that is a result.
@@ -91,7 +91,7 @@ export const reserveKafkaPorts = async (): Promise<KafkaPorts> => ({
 /** Returns a new node of an existing cluster, which was not started yet. */
 export async function kafkaNode(options: KafkaNodeOptions): Promise<KafkaPeer> {
   const { id, roles, clusterId, controllers, format = [], settings = {} } = options;
-  const { ports = await reserveKafkaPorts(), jvmFlags = smallJvm(512) } = options;
+  const { ports = await reserveKafkaPorts(), jvmFlags = kafkaJvm(512) } = options;
   const workFolder = await temporaryFolder('kafka');
   const { dataFolder = join(workFolder, 'data'), host = thisMachine } = options;
   const node = { roles, ports, dataFolder, host };
@@ -235,7 +235,7 @@ async function formatFolder(
   further: readonly string[] = [],
 ): Promise<void> {
   const format = ['kafka.tools.StorageTool', 'format', '-t', id, '-c', propertiesFile, ...further];
-  await mustRun('java', [...smallJvm(), '-cp', await kafkaClassPath(), ...format], { timeoutMs: patienceMs });
+  await mustRun('java', [...kafkaJvm(), '-cp', await kafkaClassPath(), ...format], { timeoutMs: patienceMs });
 }
 
 /** A formatted data folder: identity and bootstrap metadata, no topics. */

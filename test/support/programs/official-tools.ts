@@ -4,7 +4,7 @@
  */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { compileJava, smallJvm } from './java.ts';
+import { compileJava, kafkaJvm } from './java.ts';
 import { JsonLines } from '../json-lines.ts';
 import { patienceMs } from '../patience.ts';
 
@@ -58,7 +58,7 @@ export class OfficialTools {
   static async start(jvmFlags: readonly string[] = []): Promise<OfficialTools> {
     const classPath = await compileJava('tools', [join(here, 'kafka/ToolRunner.java')]);
     return new OfficialTools(
-      new JsonLines('java', [...smallJvm(), ...jvmFlags, '-cp', classPath, 'ToolRunner']),
+      new JsonLines('java', [...kafkaJvm(), ...jvmFlags, '-cp', classPath, 'ToolRunner']),
     );
   }
 

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 
 import { JsonLines, type JsonObject } from '../../../support/json-lines.ts';
 import { patienceMs } from '../../../support/patience.ts';
-import { kafkaClassPath, smallJvm } from '../../../support/programs/java.ts';
+import { kafkaClassPath, kafkaJvm } from '../../../support/programs/java.ts';
 import { until } from '../../../support/until.ts';
 import { mustHold } from '../../../support/violation.ts';
 import type { SecuredNodes } from './secured-nodes.ts';
@@ -49,7 +49,7 @@ export class JavaLoad {
 
   private constructor(classPath: string, producerWords: string, consumerWords: string) {
     const start = (words: string): JsonLines =>
-      new JsonLines('java', [...smallJvm(96), '-cp', classPath, ...words.split(' ')], (event) =>
+      new JsonLines('java', [...kafkaJvm(96), '-cp', classPath, ...words.split(' ')], (event) =>
         this.#receive(event),
       );
     this.#producer = start(`org.apache.kafka.tools.VerifiableProducer ${producerWords}`);

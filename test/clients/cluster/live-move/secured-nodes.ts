@@ -11,7 +11,7 @@ import { caudalCommand, CaudalPeer } from '../../../support/caudal.ts';
 import { Authority, pemSettings } from '../../../support/certificates.ts';
 import { temporaryFolder } from '../../../support/process.ts';
 import { propertiesText } from '../../../support/programs/java-server.ts';
-import { smallJvm } from '../../../support/programs/java.ts';
+import { kafkaJvm } from '../../../support/programs/java.ts';
 import {
   kafkaNode,
   type KafkaPeer,
@@ -92,7 +92,7 @@ export class SecuredNodes {
       ports: this.#ports.get(id)!,
       format: ['--add-scram', `${mechanism}=[name=admin,password=${passwordOf('admin')}]`],
       settings: { ...this.#settingsOf(id), 'controller.quorum.voters': voters },
-      jvmFlags: smallJvm(256),
+      jvmFlags: kafkaJvm(256),
     });
   }
 
