@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import type { ResetAnswer } from '../../../common/admin-api/group-control.ts';
+import { isLongForm } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { consumerKinds, javaMember, type Member, type MemberKind, memberKinds } from '../groups/members.ts';
@@ -19,7 +20,10 @@ const javaClassic: MemberKind = {
   start: (place) =>
     javaMember(place, 'topic', place.topic, 'group.protocol=classic', 'heartbeat.interval.ms=300'),
 };
-const kinds: readonly MemberKind[] = [...memberKinds, javaClassic, ...consumerKinds];
+/** CI has one client for each protocol. */
+const kinds: readonly MemberKind[] = isLongForm
+  ? [...memberKinds, javaClassic, ...consumerKinds]
+  : [memberKinds[0]!, consumerKinds.at(-1)!];
 
 const running = new RunningBroker([
   'group.consumer.min.heartbeat.interval.ms=500',

@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { isLongForm } from '../../support/length.ts';
 import { caudalFor, failsWith, succeeds } from '../../support/package/caudal-command.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
@@ -26,7 +27,8 @@ const fixtures: Readonly<Record<string, () => Promise<Fixture>>> = {
   'a cluster of three brokers': () => CaudalCluster.start(3),
 };
 
-for (const [name, start] of Object.entries(fixtures)) {
+// CI has only the cluster.
+for (const [name, start] of Object.entries(fixtures).slice(isLongForm ? 0 : -1)) {
   describe(name, { skip }, () => {
     let cluster: Fixture;
     let tools: OfficialTools;

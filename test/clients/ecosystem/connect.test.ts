@@ -8,6 +8,7 @@ import { appendFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { type Admin, Kafka, logLevel } from 'kafkajs';
+import { isLongForm } from '../../support/length.ts';
 import { type Peer, peerName, startPeer } from '../../support/peer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
@@ -91,24 +92,26 @@ async function configOf(topic: string, name: string): Promise<string | null> {
   return resources[0]!.configEntries[0]!.configValue;
 }
 
-test('standalone: every line arrives once and in order, also after a restart of the worker', {
-  skip,
-}, async () => {
-  const pipe = new Pipe('standalone');
-  const connectors = {
-    source: fileSource(pipe.source, pipe.topic),
-    sink: fileSink(pipe.sink, pipe.topic),
-  };
-  await pipe.write(2000);
-  for (const name of ['first', 'second']) {
-    const worker = await startStandalone({ bootstrap: broker.bootstrap, folder, name }, connectors);
-    jvms.push(worker);
-    await pipe.untilThrough(worker);
-    await worker.stop();
-    assert.deepEqual(await pipe.lines(), pipe.expected(), name);
-    await pipe.write(500);
-  }
-});
+// Distributed workers make the same requests, and more.
+if (isLongForm)
+  test('standalone: every line arrives once and in order, also after a restart of the worker', {
+    skip,
+  }, async () => {
+    const pipe = new Pipe('standalone');
+    const connectors = {
+      source: fileSource(pipe.source, pipe.topic),
+      sink: fileSink(pipe.sink, pipe.topic),
+    };
+    await pipe.write(2000);
+    for (const name of ['first', 'second']) {
+      const worker = await startStandalone({ bootstrap: broker.bootstrap, folder, name }, connectors);
+      jvms.push(worker);
+      await pipe.untilThrough(worker);
+      await worker.stop();
+      assert.deepEqual(await pipe.lines(), pipe.expected(), name);
+      await pipe.write(500);
+    }
+  });
 
 describe('distributed', { skip }, () => {
   const workers: DistributedWorker[] = [];

@@ -1,12 +1,13 @@
 /**
  * A source of Kafka Connect with exactly-once support: the lines of a file become records, in one transaction with the position in the
- * file. The worker is killed several times. Consumers with read_committed see each line once, and in order.
+ * file. The worker is killed. Consumers with read_committed see each line once, and in order.
  */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { clusterAt } from '../../support/history/chaos-cluster.ts';
+import { isLongForm } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { startPeer } from '../../support/peer.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
@@ -16,7 +17,7 @@ import { WireClient } from '../../support/wire/client.ts';
 import { DistributedWorker, fileSource } from './connect.ts';
 
 const topic = 'lines';
-const kills = 2;
+const kills = isLongForm ? 2 : 1;
 const linesCount = 1_500;
 /** With small batches, the connector keeps the last lines of a file back until the file grows. */
 const linesBehind = 200;
@@ -25,7 +26,7 @@ const linesOfPoll = 20;
 /** Lines that must be committed between two kills. */
 const progress = 300;
 
-test(`each line of a file arrives exactly once, although the worker is killed ${kills} times`, {
+test('each line of a file arrives exactly once, although the worker is killed', {
   skip: await skipWithout('java'),
 }, async (context) => {
   const folder = await temporaryFolder('exactly-once-source');

@@ -1,6 +1,7 @@
 /** Each old client library writes, reads, looks up offsets, commits and rebalances on one broker. Current clients check the results. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { isLongForm } from '../../support/length.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { batchesOf } from '../../support/wire/responses.ts';
 import { type OldClient, oldClients, oldCodecs } from './drivers.ts';
@@ -169,6 +170,9 @@ async function rebalances(client: OldClient): Promise<void> {
   assert.deepEqual(read().toSorted(byPlace), inFormat(client.format, await fixture.readWithKcat(topic)));
 }
 
+/** Each start of a Java driver costs a JVM. So in CI, these write and read each codec, and the oldest and the newest Java client do the rest. */
+const betweenVersions: ReadonlySet<string> = new Set(isLongForm ? [] : ['java-0.9.0.1', 'java-0.10.0.1']);
+
 describe('old client libraries', { skip, concurrency: 2 }, () => {
   for (const client of oldClients) {
     describe(client.name, { concurrency: 1 }, () => {
@@ -176,6 +180,7 @@ describe('old client libraries', { skip, concurrency: 2 }, () => {
         writesEachCodec(client));
       test('reads records with headers in each of its codecs, from the middle of a batch', () =>
         readsEachCodec(client));
+      if (betweenVersions.has(client.name)) return;
       test('reads committed and aborted records, and no markers', () => readsAll(client, transactions));
       test('reads past the gaps of a compacted topic', () => readsAll(client, compacted));
       test('finds the start, the end, and the offset for a time if it can ask for it', () =>

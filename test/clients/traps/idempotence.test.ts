@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
+import { isLongForm } from '../../support/length.ts';
 import { adopt } from '../../support/process.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
@@ -149,7 +150,7 @@ class Writer {
   }
 }
 
-const stopRounds = onKafka ? 3 : 20;
+const stopRounds = isLongForm && !onKafka ? 20 : 3;
 
 test(`${stopRounds} shutdowns cause only retriable errors, and each record is stored once`, async (t) => {
   const topics = [await broker().topic(), await broker().topic(), await broker().topic()];
@@ -189,7 +190,7 @@ test(`${stopRounds} shutdowns cause only retriable errors, and each record is st
   }
 });
 
-const crashRounds = onKafka ? 2 : 10;
+const crashRounds = isLongForm && !onKafka ? 10 : 3;
 
 /** Runs kcat as an idempotent producer, with about 5,000 lines per second as input. */
 async function kcatWriting(

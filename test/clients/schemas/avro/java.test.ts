@@ -12,7 +12,7 @@ import { avroRules } from '../../../../common/schemas/avro/rules.ts';
 import { SchemaError } from '../../../../common/schemas/codec.ts';
 import { mustRun } from '../../../support/process.ts';
 import { artifactJars, compileJava, smallJvm } from '../../../support/programs/java.ts';
-import { scaled } from '../../../support/length.ts';
+import { isLongForm, scaled } from '../../../support/length.ts';
 import { seedOfRun } from '../../../support/seed.ts';
 import { skipWithout } from '../../../support/toolchain.ts';
 import { type AvroCase, randomAvroCase } from '../../../support/schemas/random-avro.ts';
@@ -32,7 +32,7 @@ interface JavaAnswer {
 }
 
 const seed = seedOfRun(1);
-const caseCount = scaled(3000);
+const caseCount = isLongForm ? scaled(3000) : 1000;
 const skip = await skipWithout('java');
 
 async function oracleClassPath(): Promise<string> {
