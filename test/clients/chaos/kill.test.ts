@@ -5,7 +5,7 @@
  * - Producer ids never repeat.
  * - Each start succeeds without an error in the log.
  * Some kills happen during recovery, and some stops are graceful. Clients must never get an unknown error.
- * TEST_SCALE multiplies the number of kills (12). CAUDAL_SEED sets their times.
+ * CI has 6 kills, and the long form 12 times its scale. CAUDAL_SEED sets their times.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -15,7 +15,7 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { scaled } from '../../support/length.ts';
+import { isLongForm, scaled } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
@@ -40,16 +40,16 @@ import { Observer } from './observer.ts';
 import { Restarts } from './restarts.ts';
 import { TopicChurn } from './topic-churn.ts';
 
-const kills = scaled(12);
+const kills = isLongForm ? scaled(12) : 6;
 const seed = freshSeed();
 const lifeMs = { min: 50, max: 600 } as const;
-const auditEvery = 10;
+const auditEvery = isLongForm ? 10 : 5;
 const stopEvery = 3;
 const earlyEvery = 6;
 /** Minimum number of acknowledged records per writer and kill. With fewer, the run proves nothing. */
 const recordsPerKillMin = 5;
-/** A long run writes more slowly, so that its history fits in memory. */
-const rateFactor = Math.min(1, 100 / kills);
+/** A long run writes more slowly, so that its history fits in memory. CI writes at half the rate. */
+const rateFactor = isLongForm ? Math.min(1, 100 / kills) : 0.5;
 
 const durable: readonly Target[] = [0, 1, 2, 3].map((partition) => ({ topic: 'durable', partition }));
 const replicated: readonly Target[] = [0, 1].map((partition) => ({ topic: 'replicated', partition }));

@@ -1,7 +1,7 @@
 /**
  * The integration tests of franz-go pass on three brokers. In each of them, three groups read, write and commit one after the other, while
- * members join and leave. Each record passes exactly once. The long form has more records, and also tests groups
- * without breaking connections.
+ * members join and leave. Each record passes exactly once. CI uses the range assignor in both group protocols. The long form adds
+ * sticky assignors, static members, more records, and groups without breaking connections.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -17,6 +17,8 @@ const records = scaled(isLongForm ? 10_000 : 5_000);
 /** Time for 5,000 records on a very busy machine, and for each further one. */
 const timeoutMs = 3 * patienceMs + 10 * records;
 const linesShown = 30;
+/** The pattern of the subtests. That of CI matches `range` and `range/848`. */
+const subtests = isLongForm ? '' : '/^range$';
 
 const runs = [
   { what: 'transactions', name: 'TestTxnEtl', env: {} },
@@ -47,9 +49,13 @@ describe(`franz-go copies ${records} records three times`, { skip: await skipWit
         KGO_TEST_RECORDS: String(records),
         KGO_LOG_LEVEL: 'none',
       };
-      const args = [`-test.run=^${name}$`, `-test.timeout=${timeoutMs}ms`];
+      const args = [`-test.run=^${name}$${subtests}`, '-test.v', `-test.timeout=${timeoutMs}ms`];
       const { code, stdout } = await run(program, args, { env: settings, timeoutMs });
       const lines = stdout.toString().split('\n');
-      assert.equal(code, 0, [...lines.slice(0, linesShown), '...', ...lines.slice(-linesShown)].join('\n'));
+      const excerpt = [...lines.slice(0, linesShown), '...', ...lines.slice(-linesShown)].join('\n');
+      assert.equal(code, 0, excerpt);
+      // A pattern that matches no subtest would pass too.
+      for (const subtest of ['range', 'range/848'])
+        assert.ok(stdout.includes(`--- PASS: ${name}/${subtest} `), excerpt);
     });
 });
