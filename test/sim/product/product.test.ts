@@ -4,10 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mapInOwnThread } from '../../support/own-thread.ts';
-import { seedCount } from '../../support/length.ts';
+import { callInOwnThread } from '../../support/own-thread.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import {
+  type ProductRun,
   run,
   runWithAllActions,
   runWithFileRanges,
@@ -21,11 +22,30 @@ import {
   runWrittenOnce,
 } from './run.ts';
 
-const seedsByDefault = 10;
+const seedsByDefault = inCi(3, 10);
 const seeds = seedCount(seedsByDefault);
 const firstSeed = seedOfRun(1);
-/** Few runs destroy kept records, as seed 6 does, or have an election with a choice, as seed 15 does. */
-const keptSeeds = [firstSeed, firstSeed + 5, firstSeed + 14];
+
+/** Seed 1 stands for the first seed. */
+const runsOf = (work: (seed: number) => Promise<ProductRun>, numbers: readonly number[] = [1]) =>
+  numbers.map((number) => [work, firstSeed + number - 1] as const);
+
+/** These runs meet the cases that few random seeds do. */
+const chosenRuns = [
+  // With these, CI has each feature and each kind of fault of the first ten seeds.
+  ...runsOf(run, inCi([5, 6, 8, 9, 10], [])),
+  ...runsOf(runWithAllActions, inCi([2], [1, 2])),
+  ...runsOf(runWithRegistry),
+  ...runsOf(runWithFileRanges),
+  // Few runs destroy kept records, as seed 6 does, or have an election with a choice, as seed 15 does.
+  ...runsOf(runWithKeptRecords, inCi([6, 15], [1, 6, 15])),
+  ...runsOf(runWithTopicChanges),
+  ...runsOf(runWithRacks),
+  ...runsOf(runWithRepairs),
+  ...runsOf(runWithSickness),
+  ...runsOf(runWithTinyBudgets),
+  ...runsOf(runWrittenOnce),
+];
 
 /** The seeds must meet each of these situations. Otherwise some checks have had nothing to check. */
 const requiredCases = [
@@ -95,21 +115,9 @@ const requiredCases = [
 
 test(`no record is lost, replaced or skipped unless a command has said so (${seeds} seeds)`, async (t) => {
   const all = Array.from({ length: seeds }, (_, at) => firstSeed + at);
-  const results = await mapInOwnThread(import.meta.resolve('./run.ts'), run, all);
   // The replay of one seed runs nothing else.
-  if (seeds >= seedsByDefault)
-    results.push(
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithAllActions, all.slice(0, 2))),
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRegistry, all.slice(0, 1))),
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithFileRanges, all.slice(0, 1))),
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithKeptRecords, keptSeeds)),
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithTopicChanges, all.slice(0, 1))),
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRacks, all.slice(0, 1))),
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithRepairs, all.slice(0, 1))),
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithSickness, all.slice(0, 1))),
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWithTinyBudgets, all.slice(0, 1))),
-      ...(await mapInOwnThread(import.meta.resolve('./run.ts'), runWrittenOnce, all.slice(0, 1))),
-    );
+  const calls = [...all.map((seed) => [run, seed] as const), ...(seeds >= seedsByDefault ? chosenRuns : [])];
+  const results = await callInOwnThread(import.meta.resolve('./run.ts'), calls);
   const totals = new Map<string, number>();
   for (const [name, count] of results.flatMap(({ cases }) => [...cases]))
     totals.set(name, (totals.get(name) ?? 0) + count);
