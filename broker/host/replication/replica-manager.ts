@@ -26,7 +26,7 @@ import type { Logger } from '../../../common/port/logger.ts';
 import type { Timers } from '../../../common/port/timers.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { PartitionsOfTopic } from '../membership/broker-membership.ts';
-import type { ReadablePartition } from './read/delayed-fetch.ts';
+import type { ReadablePartition } from './read/fetch-target.ts';
 import { FlushScheduler } from './flush-scheduler.ts';
 import type { PartitionLeader } from './partition-leader.ts';
 import { firstHighWatermark, Replica } from './replica.ts';

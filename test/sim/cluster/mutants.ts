@@ -58,7 +58,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'consumers read records that are not committed',
-    file: `${host}/read/delayed-fetch.ts`,
+    file: `${host}/read/target-reads.ts`,
     find: 'partition.lastStableOffset : partition.highWatermark',
     replace: 'partition.lastStableOffset : partition.stored.log.writtenOffset',
     expects: /is read before it is committed/,
@@ -168,7 +168,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'consumers read beyond the high watermark',
-    file: `${host}/read/delayed-fetch.ts`,
+    file: `${host}/read/target-reads.ts`,
     find: 'partition.lastStableOffset : partition.highWatermark',
     replace: 'partition.lastStableOffset : partition.stored.log.logEndOffset',
     expects: /is read before it is committed/,

@@ -1,11 +1,8 @@
 // Stories of ranges of files, and of the trust in their verification.
 
 import assert from 'node:assert/strict';
-import {
-  DelayedFetch,
-  type FetchDependencies,
-  type FetchTarget,
-} from '../../../broker/host/replication/read/delayed-fetch.ts';
+import { DelayedFetch, type FetchDependencies } from '../../../broker/host/replication/read/delayed-fetch.ts';
+import type { FetchTarget } from '../../../broker/host/replication/read/fetch-target.ts';
 import { resetProducerId } from '../../../broker/core/partition/producer-id-ranges.ts';
 import { storageLimits } from '../../../broker/limits.ts';
 import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';

@@ -11,7 +11,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'followers withhold nothing',
-    file: 'broker/host/replication/read/delayed-fetch.ts',
+    file: 'broker/host/replication/read/target-reads.ts',
     find: 'partition.fetches.withheldFrom',
     replace: "'isr' in partition ? partition.fetches.withheldFrom : Infinity",
     expects: /a group reads the records of a key out of order/,

@@ -36,7 +36,7 @@ import {
 import { FollowerRemovals, type ShortenedReplica } from './follower-removals.ts';
 import type { PartitionImage } from '../../../core/metadata/partition-image.ts';
 import { lossEpochOf } from '../replica-removals.ts';
-import { type ReadablePartition, unknownHighWatermark } from '../read/delayed-fetch.ts';
+import { type ReadablePartition, unknownHighWatermark } from '../read/fetch-target.ts';
 import type { PendingFetches } from '../read/pending-fetches.ts';
 import {
   bucketTags,

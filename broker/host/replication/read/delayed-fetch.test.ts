@@ -19,7 +19,9 @@ import { attribute, batchHeaderBytes } from '../../../../common/protocol/record-
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
 import { RequestDeadlines } from '../request-deadlines.ts';
 import { ConsumerReads } from './consumer-reads.ts';
-import { DelayedFetch, type FetchResult, type FetchTarget, releaseAll } from './delayed-fetch.ts';
+import { DelayedFetch } from './delayed-fetch.ts';
+import { type FetchResult, releaseAll } from './fetch-result.ts';
+import type { FetchTarget } from './fetch-target.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
 import type { FetchOptions } from './fetch-options.ts';
 import { ReadPath } from './read-path.ts';

@@ -1,7 +1,7 @@
 // The error codes for the faults of a fetched partition and of a fetch session.
 
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
-import type { FetchFault } from '../../../host/replication/read/delayed-fetch.ts';
+import type { FetchFault } from '../../../host/replication/read/fetch-result.ts';
 import type { SessionFault } from './fetch-session-cache.ts';
 
 export const codeOf: Record<FetchFault, ErrorCode> = {

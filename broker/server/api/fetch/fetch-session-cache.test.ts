@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { monotonicMs, type TopicId } from '../../../../common/base/brand.ts';
-import type { FetchResult } from '../../../host/replication/read/delayed-fetch.ts';
+import type { FetchResult } from '../../../host/replication/read/fetch-result.ts';
 import { nothingRead } from '../../../log/read/log-reader.ts';
 import {
   type FetchRequest,

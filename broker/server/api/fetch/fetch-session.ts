@@ -5,11 +5,8 @@
 // nothing. A partition becomes active again when it changes, or when a request names it.
 
 import type { BrokerId, MonotonicMs } from '../../../../common/base/brand.ts';
-import type {
-  FetchResult,
-  IdleTargets,
-  ReadablePartition,
-} from '../../../host/replication/read/delayed-fetch.ts';
+import type { FetchResult } from '../../../host/replication/read/fetch-result.ts';
+import type { IdleTargets, ReadablePartition } from '../../../host/replication/read/fetch-target.ts';
 import type { ClientKey } from '../../../budget/client-key.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { FetchWaiter } from '../../../host/replication/read/pending-fetches.ts';

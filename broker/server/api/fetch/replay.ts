@@ -1,6 +1,6 @@
 // Recognizes the response of a reader that catches up. Such a response gives way to producers.
 
-import type { FetchResult } from '../../../host/replication/read/delayed-fetch.ts';
+import type { FetchResult } from '../../../host/replication/read/fetch-result.ts';
 import type { WatchedTarget } from './watched-partition.ts';
 
 /** True if the response has old records, and no producer waits for its reader. */

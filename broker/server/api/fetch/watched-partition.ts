@@ -1,12 +1,12 @@
 // A partition of a fetch request. In a fetch session, it keeps the position of the reader and the offsets of the last response.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
+import type { FetchResult } from '../../../host/replication/read/fetch-result.ts';
 import {
-  type FetchResult,
   type FetchTarget,
   type ReadablePartition,
   unknownHighWatermark,
-} from '../../../host/replication/read/delayed-fetch.ts';
+} from '../../../host/replication/read/fetch-target.ts';
 import type {
   FetchRequestPartition,
   FetchRequestTopic,

@@ -34,7 +34,7 @@ import { type SessionName, sessionEpoch } from '../../leader/share-sessions.ts';
 import { shareLimits } from '../../../../limits.ts';
 import type { RequestContext } from '../../../../server/request-context.ts';
 import { CurrentLeaders } from '../../../../server/api/current-leaders.ts';
-import type { FetchObserver } from '../../../../server/api/fetch/fetch.ts';
+import type { FetchObserver } from '../../../../server/api/fetch/fetch-response.ts';
 
 /** Loads the code with the first request. */
 export type WithShareRequests = <Response>(

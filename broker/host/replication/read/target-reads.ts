@@ -1,0 +1,183 @@
+// Reads the partitions of a fetch, within its limits of bytes. `delayed-fetch.ts` decides when.
+//
+// Consumers read committed records. Followers read everything that is written: nothing behind `writtenOffset` is rolled back, so an
+// offset never gets another content in the same leader epoch.
+
+import { abortedIn } from '../../../log/read/aborted-lookup.ts';
+import { nothingRead, offsetAfter } from '../../../log/read/log-reader.ts';
+import type { ReadRange, ReadResult } from '../../../log/read/read-result.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import type { FetchOptions } from './fetch-options.ts';
+import { failedResult, type FetchResult, releaseAll, resultOf, unreadResult } from './fetch-result.ts';
+import type { FetchTarget, ReadablePartition } from './fetch-target.ts';
+import { reportReadFailure } from './read-failure.ts';
+import type { DownloadState, ReadPath } from './read-path.ts';
+import { consumerPositionProblem, type PositionFault, positionProblem } from './reader-position.ts';
+import { readWithin, type Unread } from './response-room.ts';
+
+export interface TargetReadDependencies {
+  readonly readPath: ReadPath;
+  readonly logger: Logger;
+  /**
+   * True for old consumers: each partition returns at least one batch while the response has room. Such a consumer gets single records
+   * of a batch, so a batch above its limit must not keep it waiting.
+   */
+  readonly readsBatchOfEach?: boolean;
+}
+
+export class TargetReads {
+  /** The fetch adds targets while it waits. */
+  readonly #targets: readonly FetchTarget[];
+  readonly #options: FetchOptions;
+  readonly #dependencies: TargetReadDependencies;
+
+  constructor(targets: readonly FetchTarget[], options: FetchOptions, dependencies: TargetReadDependencies) {
+    this.#targets = targets;
+    this.#options = options;
+    this.#dependencies = dependencies;
+  }
+
+  downloadState({ partition, waitOffset }: FetchTarget): DownloadState {
+    return this.#dependencies.readPath.downloadState(partition.stored.log, waitOffset);
+  }
+
+  /** The offset below which the reader may read now. */
+  limit(target: FetchTarget): number {
+    const { partition, fetchOffset, waitOffset, isHeld } = target;
+    const { reader } = this.#options;
+    const { log } = partition.stored;
+    if (isHeld || (log.isRemote(waitOffset) && this.downloadState(target) === 'running')) return fetchOffset;
+    if (reader === 'follower') return log.writtenOffset;
+    const end = reader === 'committed' ? partition.lastStableOffset : partition.highWatermark;
+    return this.#options.passesBarrier === true ? end : Math.min(end, partition.fetches.withheldFrom);
+  }
+
+  /** Returns results in the order of the targets. The caller releases their chunks. */
+  readAll(): FetchResult[] | Promise<FetchResult[]> {
+    const { room, maxBytes } = this.#options;
+    if (room === undefined) return this.#readUpTo(maxBytes, true);
+    return readWithin(room, {
+      maxBytes,
+      unread: () => this.#unread(),
+      read: (bytes, minOneBatch) => this.#readUpTo(bytes, minOneBatch),
+    });
+  }
+
+  #unread(): Unread[] {
+    const unread: Unread[] = [];
+    for (const target of this.#targets) {
+      const { partition, fetchOffset: offset, maxBytes } = target;
+      const { log } = partition.stored;
+      if (partition.hasEnded || log.closed || offset < log.logStartOffset) continue;
+      const limitOffset = this.limit(target);
+      if (offset < limitOffset) unread.push({ log, offset, limitOffset, maxBytes });
+    }
+    return unread;
+  }
+
+  #readUpTo(maxBytes: number, minOneBatch: boolean): FetchResult[] | Promise<FetchResult[]> {
+    let left = maxBytes;
+    let any = !minOneBatch;
+    let cold = false;
+    const results: (FetchResult | Promise<FetchResult>)[] = [];
+    const { readsBatchOfEach = false } = this.#dependencies;
+    for (const target of this.#targets) {
+      const result = this.#readOne(target, left, !any || (readsBatchOfEach && left > 0));
+      results.push(result);
+      if (result instanceof Promise) {
+        cold = true;
+        any = true;
+        const { log } = target.partition.stored;
+        const readBytesMax = Math.max(target.maxBytes, readsBatchOfEach ? log.config.maxMessageBytes : 0);
+        left -= Math.min(left, readBytesMax, log.size);
+      } else if (result.read.bytes > 0) {
+        any = true;
+        left = this.#hasFilled(target, result.read, left) ? 0 : left - Math.min(left, result.read.bytes);
+      }
+    }
+    return cold ? Promise.all(results.map((one) => Promise.resolve(one))) : (results as FetchResult[]);
+  }
+
+  /** True if the read took most of the space that was `left`, and more records follow. The rest is not worth a look at other partitions. */
+  #hasFilled(target: FetchTarget, read: ReadResult, left: number): boolean {
+    return left <= target.maxBytes && 2 * read.bytes > left && offsetAfter(read) < this.limit(target);
+  }
+
+  #readOne(target: FetchTarget, left: number, minOneBatch: boolean): FetchResult | Promise<FetchResult> {
+    const { partition, fetchOffset } = target;
+    const { log } = partition.stored;
+    target.waitOffset = fetchOffset;
+    if (partition.hasEnded || log.closed) return failedResult('not-leader');
+    const problem =
+      this.#options.reader === 'follower'
+        ? positionProblem(partition, target)
+        : consumerPositionProblem(partition, target);
+    if (typeof problem === 'string') return this.#failedPosition(partition, problem);
+    if (problem !== undefined) return { ...unreadResult(partition), divergingEpoch: problem };
+    const limitOffset = this.limit(target);
+    if (fetchOffset >= limitOffset && !log.isRemote(fetchOffset)) return unreadResult(partition);
+    const range = {
+      offset: fetchOffset,
+      limitOffset,
+      maxBytes: Math.min(target.maxBytes, left),
+      minOneBatch,
+      fileRangeBelow: this.#options.takesFileRanges === true ? partition.highWatermark : 0,
+    };
+    if (range.maxBytes <= 0 && !minOneBatch) return unreadResult(partition);
+    if (minOneBatch) range.maxBytes = Math.max(range.maxBytes, 1);
+    return this.#poll(target, range);
+  }
+
+  #poll(target: FetchTarget, range: ReadRange): FetchResult | Promise<FetchResult> {
+    const { partition } = target;
+    const { log } = partition.stored;
+    try {
+      const read =
+        this.#options.consumerReads?.poll(target, range) ?? this.#dependencies.readPath.poll(log, range);
+      // The other partitions do not wait for the download. Until it has ended, this one has no records.
+      if (read === 'downloading') return unreadResult(partition);
+      if (!(read instanceof Promise)) return this.#result(target, read);
+      return read.then(
+        (result) => this.#result(target, result),
+        (error: unknown) => this.#readFailed(partition, error),
+      );
+    } catch (error) {
+      return this.#readFailed(partition, error);
+    }
+  }
+
+  #result({ partition, fetchOffset }: FetchTarget, read: ReadResult): FetchResult | Promise<FetchResult> {
+    const result = resultOf(partition, read);
+    if (read.bytes === 0) return result;
+    const { log } = partition.stored;
+    const segment = read.end?.segment;
+    const isCommitted = this.#options.reader === 'committed';
+    // Retention removed the segment while the read waited, so it has later records. The next fetch tells the reader of the gap.
+    const hasSkipped = fetchOffset < Math.min(log.logStartOffset, segment?.baseOffset ?? 0);
+    if (!hasSkipped && !isCommitted) return result;
+    const withAborted = (aborted: FetchResult['aborted'] | undefined): FetchResult => {
+      if (aborted !== undefined && fetchOffset >= log.logStartOffset) return { ...result, aborted };
+      releaseAll([result]);
+      return resultOf(partition, nothingRead);
+    };
+    const aborted = hasSkipped ? undefined : abortedIn(log, read, fetchOffset, offsetAfter(read));
+    if (!(aborted instanceof Promise)) return withAborted(aborted);
+    return aborted.then(withAborted, (error: unknown) => {
+      releaseAll([result]);
+      return this.#readFailed(partition, error);
+    });
+  }
+
+  /** A follower that is out of range needs the log start offset, to begin there. */
+  #failedPosition(partition: ReadablePartition, fault: PositionFault): FetchResult {
+    const isFollower = this.#options.reader === 'follower';
+    const result = failedResult(fault);
+    if (fault !== 'offset-out-of-range' || !isFollower) return result;
+    return { ...result, logStartOffset: partition.stored.log.logStartOffset };
+  }
+
+  #readFailed(partition: ReadablePartition, error: unknown): FetchResult {
+    const failure = reportReadFailure(partition.stored.log, error, this.#dependencies.logger);
+    return failedResult(failure === 'interrupted' ? 'not-leader' : 'storage');
+  }
+}
