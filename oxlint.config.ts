@@ -14,8 +14,6 @@ const longFiles = [
   'broker/core/raft/raft-node.ts',
   // The life of a write group.
   'broker/log/wal/write-ahead-log.ts',
-  // The states of a client connection.
-  'broker/server/connection/connection.ts',
 ];
 
 const globals = (message: string, ...names: string[]) => names.map((name) => ({ name, message }));

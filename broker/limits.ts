@@ -179,7 +179,7 @@ export interface StorageLimits {
   readonly recompressedBytesMax: number;
   /** Transactions of one partition that wait for their first batch, after the coordinator was asked. About 100 bytes each. */
   readonly transactionVerificationsMax: number;
-  /** Record bytes that wait for the write-ahead log. Above this limit no Produce request starts. */
+  /** Record bytes that wait for the disk, and at most 1/32 of the memory limit. Above it, no Produce request starts. Large writers wait much sooner. */
   readonly walPendingBytesMax: number;
   /** Files of the write-ahead log, and size of one write. With `log.wal.file.bytes`, the files determine disk usage and the duration of a recovery. */
   readonly walFilesMax: number;

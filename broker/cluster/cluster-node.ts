@@ -44,7 +44,6 @@ import { stoppingLossesIn } from '../observe/safety.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { Authorizer } from '../server/access/authorizer.ts';
 import { describeLocationsRoute } from '../server/api/cluster/describe-locations.ts';
-import { alwaysAdmit } from '../server/connection/admission.ts';
 import type { AdminDependencies, FeatureCommandRoutes } from '../server/api/admin-dependencies.ts';
 import type { AnyRoute, RouteGuard } from '../server/route.ts';
 import { saslAuthenticateRoute } from '../server/api/security/sasl-authenticate.ts';
@@ -168,7 +167,6 @@ export class ClusterNode {
       routes: [describeNode, saslHandshakeRoute(), saslAuthenticateRoute()],
       guard:
         guard && ((route) => (route === describeNode ? guardedUnless(isOpen, route, guard) : guard(route))),
-      admission: alwaysAdmit,
       observer: noObserver,
       pool: new ChunkPool({ chunkBytesMin: connectionLimits.carryBytesMin, freeBytesMax: 0 }),
     });

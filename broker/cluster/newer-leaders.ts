@@ -21,7 +21,7 @@ export interface NewerLeadersOptions {
   readonly brokerId: BrokerId;
   readonly image: () => MetadataImage;
   readonly peers: Pick<BrokerPeers, 'call'>;
-  readonly replicas: Pick<ReplicaManager, 'storedTopic' | 'pendingBytes'>;
+  readonly replicas: Pick<ReplicaManager, 'storedTopic' | 'pendingBytes' | 'store'>;
 }
 
 type NewerLeader = Pick<PartitionImage, 'leader' | 'leaderEpoch' | 'isr'>;

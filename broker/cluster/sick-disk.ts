@@ -9,7 +9,6 @@ import { diskTickMs, DiskWatch } from '../host/disk-watch/disk-watch.ts';
 import { WatchedDisk } from '../host/disk-watch/watched-disk.ts';
 import type { NodeHealth } from '../host/node-health.ts';
 import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
-import { storageLimits } from '../limits.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { NewerLeaders, type NewerLeadersOptions } from './newer-leaders.ts';
 
@@ -56,7 +55,8 @@ export class SickDisk {
    */
   get refusesAllWrites(): boolean {
     if (this.#leaders?.hasFoundAny !== true || !this.watch.isStalled) return false;
-    return this.#broker!.replicas.pendingBytes >= storageLimits.walPendingBytesMax;
+    const { pendingBytes, store } = this.#broker!.replicas;
+    return pendingBytes >= store.backlog.bytesMax;
   }
 
   /** Call it when the logs are open. */

@@ -137,6 +137,8 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
         directory,
         files,
         tail,
+        pendingBytesMax: () =>
+          Math.min(limits.walPendingBytesMax, (ports.budgets?.table ?? table).reserves.log),
         crc32c,
         clock,
         budget,

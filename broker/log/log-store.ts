@@ -14,6 +14,7 @@ import type { WorkBudget } from '../../common/port/turn-budget.ts';
 import { keepsRecords, keptRanges, type RemovalReason } from '../core/removal/reasons.ts';
 import type { SpaceMargin } from './space-margin.ts';
 import { KeptStore } from './kept/kept-store.ts';
+import { DiskBacklog } from './disk-backlog.ts';
 import { DiskHealth, diskOffline, type DiskState, noSpaceForWal, stopping } from './disk-health.ts';
 import type { FilePool } from './segment/file-pool.ts';
 import { type FolderContext, markAsDeleted, setAside } from './files/folder-changes.ts';
@@ -44,6 +45,8 @@ export interface LogStoreContext extends FolderContext {
   readonly keptMs: number;
   /** Tools have none. */
   readonly producerBudget?: Budget | undefined;
+  /** The memory for appended bytes that wait for the disk. Tools have no such limit. */
+  readonly pendingBytesMax?: () => number;
 }
 
 export type { DiskState };
@@ -65,6 +68,7 @@ export class LogStore {
   readonly #health: DiskHealth;
   readonly #writer: LogWriter;
   readonly bypass: WalBypass;
+  readonly backlog: DiskBacklog;
   /** Requests a checkpoint soon, however little was written, because an operation waits for it. */
   checkpointAsked = false;
   readonly #offlineWaiters = new Set<() => void>();
@@ -93,6 +97,13 @@ export class LogStore {
       onOffline: () => this.#onOffline(),
     });
     this.bypass = new WalBypass(this, this.#health);
+    this.backlog = new DiskBacklog({
+      clock: context.clock,
+      unsyncedBytes: () => wal.pendingBytes() + this.bypass.pendingBytes,
+      bytesMax: context.pendingBytesMax ?? (() => Infinity),
+    });
+    // A sync that bypasses the write-ahead log is followed by a write of that log too.
+    wal.writes.onWritten = () => this.backlog.onSynced();
     this.#writer = new LogWriter(this, this.#health);
   }
 

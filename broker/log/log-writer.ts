@@ -11,6 +11,7 @@
 
 import { DiskError, isOutOfFiles } from '../../common/port/disk.ts';
 import { DirtyLogs } from './dirty-logs.ts';
+import type { DiskBacklog } from './disk-backlog.ts';
 import { type DiskHealth, noSpaceForRecords, noSpaceForWal } from './disk-health.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
 import { Rollbacks } from './rollbacks.ts';
@@ -23,6 +24,7 @@ interface WrittenStore {
   readonly context: FolderContext;
   readonly wal: WriteAheadLog;
   readonly bypass: WalBypass;
+  readonly backlog: DiskBacklog;
   onActivity(): void;
   askForCheckpoint(): void;
 }
@@ -52,19 +54,29 @@ export class LogWriter {
     const isComplete = this.dirty.size === 0;
     if (dirty.length === 0) return isComplete;
     this.#store.onActivity();
+    this.#store.backlog.measure(() => this.#writeAll(dirty));
+    for (const stored of dirty) {
+      if (stored.acksAfter === 'write') stored.listener.onProgress();
+      stored.listener.onWritten();
+    }
+    return isComplete;
+  }
+
+  /** Returns the size of the batches. */
+  #writeAll(dirty: readonly StoredPartition[]): number {
+    let bytes = 0;
     // All logs go into the write-ahead group first: the device then writes it while the segments are written.
-    for (const stored of dirty) stored.path = this.#logAhead(stored);
+    for (const stored of dirty) {
+      bytes += stored.log.pendingBytes;
+      stored.path = this.#logAhead(stored);
+    }
     this.#wal.commit();
     for (const stored of dirty) {
       stored.dirty = false;
       this.#write(stored);
     }
     this.#store.bypass.startSyncs();
-    for (const stored of dirty) {
-      if (stored.acksAfter === 'write') stored.listener.onProgress();
-      stored.listener.onWritten();
-    }
-    return isComplete;
+    return bytes;
   }
 
   /** Copies the pending batches into the write-ahead group, unless they bypass it. Returns `none` when they do not fit. */

@@ -28,6 +28,7 @@ export function observeCertificates(source: CertificateSource, registry: MetricR
 
 export function observeEndpoint(endpoint: KafkaEndpoint, registry: MetricRegistry): void {
   registry.observe(endpointMetrics.requestsWaiting, () => [[[], endpoint.waitingRequests]]);
+  registry.observe(endpointMetrics.delayedConnections, () => [[[], endpoint.delayedConnections]]);
   registry.observe(endpointMetrics.bytesInFlight, () => [[[], endpoint.receivedBytes]]);
   registry.observe(endpointMetrics.connections, function* (): Generator<MetricSample> {
     for (const [listener, count] of endpoint.connectionCounts()) yield [[listener], count];

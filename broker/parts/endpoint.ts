@@ -3,14 +3,12 @@
 
 import type { CertificateInUse } from '../../common/port/network.ts';
 import { listenerSecurity } from '../core/config/listener-settings.ts';
-import { storageLimits } from '../limits.ts';
 import { observeCertificates, observeEndpoint } from '../observe/endpoint-gauges.ts';
 import { observeQuotas } from '../observe/quota-gauges.ts';
 import { apiVersionsRoute, featuresOf } from '../server/api/cluster/api-versions.ts';
 import { findCoordinatorRoute } from '../server/api/groups/find-coordinator.ts';
 import { saslAuthenticateRoute } from '../server/api/security/sasl-authenticate.ts';
 import { saslHandshakeRoute } from '../server/api/security/sasl-handshake.ts';
-import { PendingBytesAdmission } from '../server/connection/admission.ts';
 import { KafkaEndpoint } from '../server/kafka-endpoint.ts';
 import { type AnyRoute, withOldVersions } from '../server/route.ts';
 import type { ClientsPart } from './client-list.ts';
@@ -69,11 +67,10 @@ export function endpointPart(
     routes: served,
     lineage: node?.lineage ?? gateOfSingleBroker(context),
     guard: authorizer?.guard,
-    admission: new PendingBytesAdmission({
-      timers,
+    disk: {
+      backlog: storage.store.backlog,
       pendingBytes: () => (node?.sickDisk.refusesAllWrites === true ? 0 : replicas.pendingBytes),
-      pendingBytesMax: storageLimits.walPendingBytesMax,
-    }),
+    },
     observer: context.traffic,
     pool: storage.pool,
     memory: ports.budgets,

@@ -151,7 +151,7 @@ export class Dispatcher {
     if (apiVersion < route.minVersion || apiVersion > route.maxVersion)
       return this.#failure(request, errorCode.UNSUPPORTED_VERSION);
     try {
-      const subject = route.listingOf?.(request.body);
+      const subject = route.cost.kind === 'listing' ? route.cost.subjectOf(request.body) : undefined;
       if (subject !== undefined && this.#listings !== undefined)
         return this.#listings.handle(request, subject);
       return route.handle(request.body, request);

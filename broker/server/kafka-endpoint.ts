@@ -10,7 +10,8 @@ import { firstRequestMs, loginLimits, stopGraceMs } from '../limits.ts';
 import type { CertificateInUse, TlsNetwork } from '../../common/port/network.ts';
 import type { Tracer } from '../../common/port/tracer.ts';
 import type { BrokerPorts } from '../ports.ts';
-import type { Admission } from './connection/admission.ts';
+import { AdmissionQueue } from './connection/admission-queue.ts';
+import { DiskShare, type WrittenDisk } from './connection/disk-share.ts';
 import type { AnyRoute, RouteGuard } from './route.ts';
 import type { ConnectionServices } from './connection/connection-services.ts';
 import type { ClientTracking } from './clients/client-tracker.ts';
@@ -54,7 +55,8 @@ export interface EndpointOptions {
   readonly lineage?: LineageGate;
   /** Checks the rights of clients on all routes, also on those that are added later. Undefined without an authorizer. */
   readonly guard?: RouteGuard | undefined;
-  readonly admission: Admission;
+  /** Without it, no write waits for the disk. It needs `memory`. */
+  readonly disk?: WrittenDisk;
   readonly observer: RequestObserver;
   readonly pool: ChunkPool;
   /** Without it, only the limits of each connection apply. */
@@ -78,7 +80,7 @@ export class KafkaEndpoint {
   readonly #tls = new Map<string, TlsNetwork>();
 
   constructor(options: EndpointOptions) {
-    const { ports, routes, admission, observer, pool, throttling } = options;
+    const { ports, routes, disk, observer, pool, throttling } = options;
     const { clock, timers, logger } = ports;
     const config = options.config();
     const idleMs = config.connectionsMaxIdleMs;
@@ -102,7 +104,7 @@ export class KafkaEndpoint {
     const requests = memory && new RequestMemory(memory.requests, holders, clock, checks);
     this.#services = {
       dispatcher: new Dispatcher(this.#guarded(routes), logger, slicer, checkStamp),
-      admission,
+      admission: requests && new AdmissionQueue(requests, disk && new DiskShare(disk), checks),
       observer,
       clock,
       log: new LogLimiter({
@@ -138,6 +140,11 @@ export class KafkaEndpoint {
 
   get waitingRequests(): number {
     return this.#table.waitingRequests;
+  }
+
+  /** Connections whose next request waits for memory or for the disk. */
+  get delayedConnections(): number {
+    return this.#services.admission?.size ?? 0;
   }
 
   /** Bytes of requests that are still being received or are queued. */

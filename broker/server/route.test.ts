@@ -6,16 +6,20 @@ import { route } from './route.ts';
 
 test('a route needs a whole policy, with a guard for its own API', () => {
   const handlers = { handle: () => heartbeatResponse(), failure: () => heartbeatResponse() };
-  const { guard, quota, isWrite } = { guard: 'open', quota: { kind: 'request' }, isWrite: false } as const;
+  const { guard, quota, cost } = {
+    guard: 'open',
+    quota: { kind: 'request' },
+    cost: { kind: 'plain' },
+  } as const;
   // @ts-expect-error The guard is missing.
-  route(heartbeatApi, { ...handlers, quota, isWrite });
+  route(heartbeatApi, { ...handlers, quota, cost });
   // @ts-expect-error The quota is missing.
-  route(heartbeatApi, { ...handlers, guard, isWrite });
-  // @ts-expect-error `isWrite` is missing.
+  route(heartbeatApi, { ...handlers, guard, cost });
+  // @ts-expect-error The cost is missing.
   route(heartbeatApi, { ...handlers, guard, quota });
   // @ts-expect-error This is the guard of another API.
-  route(heartbeatApi, { ...handlers, guard: (guards) => guards.offsetDelete, quota, isWrite });
+  route(heartbeatApi, { ...handlers, guard: (guards) => guards.offsetDelete, quota, cost });
   // @ts-expect-error A fetch quota must limit the request and count the response.
-  route(heartbeatApi, { ...handlers, guard, quota: { kind: 'fetch' }, isWrite });
-  assert.equal(route(heartbeatApi, { ...handlers, guard, quota, isWrite }).quota, quota);
+  route(heartbeatApi, { ...handlers, guard, quota: { kind: 'fetch' }, cost });
+  assert.equal(route(heartbeatApi, { ...handlers, guard, quota, cost }).quota, quota);
 });

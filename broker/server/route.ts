@@ -6,6 +6,7 @@ import type { Guards } from './access/guard-catalog.ts';
 import type { Guard } from './access/guard.ts';
 import type { Handler } from './handler.ts';
 import type { RouteQuota } from './quota/route-quota.ts';
+import type { RouteCost } from './route-cost.ts';
 
 export interface RepeatBounds {
   /** End of the received bytes in `Frame.bytes`. */
@@ -43,8 +44,8 @@ export interface RoutePolicy<Request, Response> {
   readonly guard: 'open' | 'betweenNodes' | ((guards: Guards) => Guard<Request, Response>);
   /** The client quotas that count a request and throttle its connection. The listener of a controller throttles no connection. */
   readonly quota: RouteQuota<Request, Response>;
-  /** True if a request brings records for a log. Its connection then stops reading while the disk is behind (`Admission`). */
-  readonly isWrite: boolean;
+  /** The memory and the disk that a request takes. It waits for them before it starts. */
+  readonly cost: RouteCost<Request>;
 }
 
 export interface Route<Request, Response> extends RoutePolicy<Request, Response>, Handler<Request, Response> {
@@ -62,11 +63,6 @@ export interface Route<Request, Response> extends RoutePolicy<Request, Response>
   isListed?(softwareName: string, softwareVersion: string): boolean;
   /** Tells if the client sends this request because it closes. A Fetch that waits before it on the connection is then answered at once. */
   isClosing?(request: Request): boolean;
-  /**
-   * Marks a request as a listing (`listing-queue.ts`), and names its subject, such as a group. The handler may then start later, so it must
-   * not read byte fields of the request.
-   */
-  listingOf?(request: Request): string | undefined;
 }
 
 export type AnyRoute = Route<object, object>;
@@ -79,7 +75,7 @@ type RouteParts<Request, Response> = RoutePolicy<Request, Response> &
   Partial<
     Pick<
       Route<Request, Response>,
-      'minVersion' | 'maxVersion' | 'overlaps' | 'repeats' | 'isListed' | 'isClosing' | 'listingOf'
+      'minVersion' | 'maxVersion' | 'overlaps' | 'repeats' | 'isListed' | 'isClosing'
     >
   >;
 

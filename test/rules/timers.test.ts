@@ -15,7 +15,6 @@ const filesByReason = {
     'host/deadline-clock.ts',
     'host/replication/request-deadlines.ts',
     'host/replication/sync-window.ts',
-    'server/connection/admission.ts',
   ],
   'the timer belongs to connections or their requests, which end after the tasks': [
     'host/changes/change-feed.ts',

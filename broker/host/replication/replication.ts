@@ -87,6 +87,7 @@ export class Replication implements ReplicationPeers {
       brokerEpoch,
       throttle,
       catchUp: this.catchUp,
+      backlog: options.store.backlog,
       endpointOf,
       config,
     });

@@ -11,6 +11,8 @@ export class WalWrites {
   isOutOfSpace = false;
   /** The listener must call `resume` now and then. */
   onNoSpace: (error: DiskError) => void = () => undefined;
+  /** Called after each group that has become durable. */
+  onWritten: () => void = () => undefined;
 
   constructor(mayWait: () => boolean) {
     this.#mayWait = mayWait;

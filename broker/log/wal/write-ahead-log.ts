@@ -464,6 +464,7 @@ export class WriteAheadLog {
     for (const callback of group.callbacks) callback();
     this.#reporting = undefined;
     this.buffers.giveBack(group);
+    this.writes.onWritten();
   }
 
   #writeGroup(group: WalGroup): Promise<void> {

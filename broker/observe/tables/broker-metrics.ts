@@ -168,6 +168,7 @@ export const endpointMetrics: Readonly<
     | 'requestBytes'
     | 'responseBytes'
     | 'requestsWaiting'
+    | 'delayedConnections'
     | 'bytesInFlight'
     | 'fetchSessions'
     | 'fetchSessionPartitions'
@@ -222,6 +223,10 @@ export const endpointMetrics: Readonly<
   requestBytes: counter('caudal_request_bytes_total', 'Bytes of requests.', ['request']),
   responseBytes: counter('caudal_response_bytes_total', 'Bytes of responses.', ['request']),
   requestsWaiting: gauge('caudal_requests_waiting', 'Requests that wait for records, replicas or a timeout.'),
+  delayedConnections: gauge(
+    'caudal_delayed_connections',
+    'Connections whose next request waits for the disk or for memory. Their clients send more than the broker can take.',
+  ),
   bytesInFlight: gauge(
     'caudal_request_memory_bytes',
     'Memory of requests that are being received or are queued.',

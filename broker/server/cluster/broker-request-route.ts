@@ -19,7 +19,7 @@ export function brokerRequestRoute<Request extends object, Response extends obje
   return route(api, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     minVersion,
     overlaps: true,
     handle: (request) => orRefusal(execute(request), (code: ErrorCode) => refused(code)),

@@ -10,7 +10,7 @@ export const formationRoute = (formation: Formation): AnyRoute =>
   route(describeNodeApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: () => encodeStatus(formation.status()),
     failure: (_, errorCode) => describeNodeResponse({ errorCode }),
   });

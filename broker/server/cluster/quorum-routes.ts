@@ -60,7 +60,7 @@ const quorumRoute = <Request extends { readonly clusterId: string | null }, Mess
   route(api, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     minVersion,
     handle: (request, { connection }) => {
       // This address may have belonged to another cluster, whose nodes still use it.

@@ -45,19 +45,19 @@ export interface VoterRouteOptions {
 export const addVoterPolicy: RoutePolicy<AddRaftVoterRequest, AddRaftVoterResponse> = {
   guard: (guards) => guards.clusterChange(({ voterId }) => `voter ${voterId}`),
   quota: { kind: 'request' },
-  isWrite: false,
+  cost: { kind: 'urgent' },
 };
 
 export const removeVoterPolicy: RoutePolicy<RemoveRaftVoterRequest, RemoveRaftVoterResponse> = {
   guard: (guards) => guards.clusterChange(({ voterId }) => `voter ${voterId}`),
   quota: { kind: 'request' },
-  isWrite: false,
+  cost: { kind: 'urgent' },
 };
 
 export const describeQuorumPolicy: RoutePolicy<DescribeQuorumRequest, DescribeQuorumResponse> = {
   guard: (guards) => guards.onCluster('Describe'),
   quota: { kind: 'request' },
-  isWrite: false,
+  cost: { kind: 'urgent' },
 };
 
 export function voterRoutes(options: VoterRouteOptions): AnyRoute[] {
@@ -117,7 +117,7 @@ function updateVoterRoute(
   return route(updateRaftVoterApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: async (request) => {
       if (isOther(request)) return answer(errorCode.INCONSISTENT_CLUSTER_ID);
       if (request.currentLeaderEpoch < node.raft.epoch) return answer(errorCode.FENCED_LEADER_EPOCH);

@@ -6,8 +6,10 @@ import type { Stream } from '../../../common/port/network.ts';
 import { type ClientKey, clientKey } from '../../budget/client-key.ts';
 import type { ResponseRoom } from '../../host/replication/read/response-room.ts';
 import type { ConnectionInfo, RecordMemory, RequestContext } from '../request-context.ts';
+import { memoryOfRequest } from '../route-cost.ts';
+import type { Applicant } from './admission-queue.ts';
 import type { ConnectionServices } from './connection-services.ts';
-import { type RequestingConnection, waitingCost } from './request-memory.ts';
+import { RecentBytes } from './disk-share.ts';
 import type { RequestPipeline } from './request-pipeline.ts';
 import { UnsentAccount } from './unsent-account.ts';
 
@@ -24,8 +26,10 @@ interface ConnectionParts {
   readonly pipeline: RequestPipeline;
 }
 
-export class ConnectionMemory implements RequestingConnection, RecordMemory {
+export class ConnectionMemory implements Applicant, RecordMemory {
   waitingBytes = 0;
+  isDelayed = false;
+  readonly recentWrites: RecentBytes = new RecentBytes();
   /** That of the latest request. */
   clientId: string | null | undefined;
   /** Undefined if the connection may read into the large buffer of the network. */
@@ -72,10 +76,10 @@ export class ConnectionMemory implements RequestingConnection, RecordMemory {
   /** Charges a large frame while it is decoded. The result releases it. */
   chargeFrame(frame: Frame): () => void {
     const { dispatcher, requests } = this.#services;
-    const key = dispatcher.route(frame)?.api.key;
-    const cost = waitingCost(key, frame.end - frame.start);
-    requests?.add(this, key, cost);
-    return () => requests?.add(this, key, -cost);
+    const { cost } = dispatcher.route(frame)!;
+    const bytes = memoryOfRequest(cost, frame.end - frame.start);
+    requests?.add(this, cost, bytes);
+    return () => requests?.add(this, cost, -bytes);
   }
 
   endWait(receivedBefore: number): void {
@@ -89,6 +93,7 @@ export class ConnectionMemory implements RequestingConnection, RecordMemory {
 
   closeReads(): void {
     this.#services.requests?.readSizes.remove(this);
+    this.#services.admission?.remove(this);
   }
 
   // Responses

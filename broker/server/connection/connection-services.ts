@@ -4,7 +4,7 @@ import type { ChunkPool } from '../../../common/base/chunk.ts';
 import type { ConnectionLimits } from '../../../common/peer/limits.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import type { Tracer } from '../../../common/port/tracer.ts';
-import type { Admission } from './admission.ts';
+import type { AdmissionQueue } from './admission-queue.ts';
 import type { Dispatcher } from '../dispatch.ts';
 import type { Entrance } from '../entry/entrance.ts';
 import type { LogLimiter } from '../log-limiter.ts';
@@ -19,13 +19,13 @@ import type { RequestObserver } from '../request-observer.ts';
 
 export interface ConnectionServices {
   readonly dispatcher: Dispatcher;
-  readonly admission: Admission;
   readonly observer: RequestObserver;
   readonly clock: Clock;
   readonly log: LogLimiter;
   readonly pool: ChunkPool;
   readonly budget: ReceiveBudget;
-  /** Both are undefined on the listener of a controller, so the quorum never waits for the memory of clients. */
+  /** These three are undefined on the listener of a controller, so the quorum never waits for clients. */
+  readonly admission?: AdmissionQueue | undefined;
   readonly requests?: RequestMemory | undefined;
   readonly responses?: ResponseMemory | undefined;
   readonly writers: WriterPool;

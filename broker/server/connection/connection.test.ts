@@ -179,35 +179,6 @@ test('lets other connections run when one connection has used up its time slice'
   assert.equal(endpoint.pool.usedBytes, 0);
 });
 
-test('pauses only the connections of producers while Produce is not admitted', async () => {
-  let allowed = false;
-  const waiting: (() => void)[] = [];
-  const admission = {
-    produceAllowed: () => allowed,
-    onAllowed: (callback: () => void): void => void waiting.push(callback),
-  };
-  const { endpoint, stream, started } = setUp({ admission });
-  const other = endpoint.connect().stream;
-  stream.deliver(Buffer.concat([metadata(1), produce(2), produce(3), metadata(4)]));
-  assert.deepEqual([started.length, waiting.length, stream.isPaused], [0, 1, true]);
-  assert.deepEqual(correlationIds(stream.bytes()), [1]);
-  other.deliver(fetch(9));
-  started[0]?.answer();
-  await endpoint.turn();
-  assert.deepEqual(correlationIds(other.bytes()), [9]);
-  allowed = true;
-  waiting[0]?.();
-  assert.deepEqual(
-    started.map(({ context }) => context.correlationId),
-    [9, 2, 3],
-  );
-  assert.equal(stream.isPaused, false);
-  started[1]?.answer();
-  started[2]?.answer();
-  await endpoint.turn();
-  assert.deepEqual(correlationIds(stream.bytes()), [1, 2, 3, 4]);
-});
-
 test('answers UNKNOWN_SERVER_ERROR when a handler fails and when a response cannot be encoded', async () => {
   const { endpoint, stream, started } = setUp();
   stream.deliver(Buffer.concat([fetch(1), metadata(2)]));

@@ -1,5 +1,5 @@
-// One client connection. It reads frames, starts their requests in order, and sends the responses in the same order. Its memory is
-// bounded:
+// One client connection. It decides when its stream is read, and when it closes. `connection-requests.ts` runs its requests. Its memory
+// is bounded:
 //   in-flight requests   by RequestPipeline
 //   received bytes       by `backlogBytesMax`; then the connection stops reading
 //   unsent responses     by `outputBytesMax`; then no further request starts
@@ -9,9 +9,9 @@
 //   open -> ending           no further request starts; closes when the last responses are sent, or after `lingerMs`
 //   open, ending -> closed   happens once; each callback of each request still runs, at the latest when its handler ends
 //
-// Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, back-pressure
-// holds back a Produce request of this connection, or the client has exceeded a quota. It is also paused while a large frame is
-// decoded, and while a Produce request with acks=0 waits: its client may close right after it, and the pause holds the close back.
+// Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, or the client has
+// exceeded a quota. It is also paused while a large frame is decoded,
+// and while a Produce request with acks=0 waits: its client may close right after it, and the pause holds the close back.
 // Other waiting requests are dropped once a close is read, because their client has given up and may send them again.
 
 import { AssertionError } from '../../../common/base/assert.ts';
@@ -20,24 +20,20 @@ import { certificateIdIn } from '../../../common/base/certificate-id.ts';
 import { anonymous, type Principal, userPrincipal } from '../../../common/base/principal.ts';
 import type { LogFields } from '../../../common/port/logger.ts';
 import type { Stream, StreamHandler } from '../../../common/port/network.ts';
-import { apiKey } from '../../../common/protocol/api-keys.ts';
 import { headerPrefixBytes } from '../../../common/protocol/frame.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { FrameAssembler, type Frame, type FrameBounds } from '../../../common/peer/frame-assembler.ts';
-import type { InFlightRequest } from './in-flight-request.ts';
 import { ConnectionThrottle } from '../quota/connection-throttle.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 import type { ConnectionEnd } from '../request-observer.ts';
-import { ClientTracker, precedesLogin } from '../clients/client-tracker.ts';
-import { LargeFrameError, OldVersionError } from '../dispatch.ts';
+import { ClientTracker } from '../clients/client-tracker.ts';
+import { OldVersionError } from '../dispatch.ts';
 import type { ConnectionServices } from './connection-services.ts';
 import { RequestPipeline } from './request-pipeline.ts';
-import { endSpan, startSpan } from './request-span.ts';
-import { ResponseSender } from './response-sender.ts';
+import type { ResponseSender } from './response-sender.ts';
 import type { SaslListener, SaslSession } from './sasl-session.ts';
 import { ConnectionMemory } from './connection-memory.ts';
-import { waitingCost } from './request-memory.ts';
-import { LargeFrame } from './large-frame.ts';
+import { ConnectionRequests } from './connection-requests.ts';
 import { isUnansweredProduce } from './unanswered-produce.ts';
 
 export interface ConnectionOptions {
@@ -75,23 +71,16 @@ export class Connection implements StreamHandler, ConnectionInfo {
   readonly #onGone: (connection: Connection) => void;
   readonly #assembler: FrameAssembler;
   readonly #pipeline: RequestPipeline;
+  readonly #requests: ConnectionRequests;
   readonly #sender: ResponseSender;
   readonly #tracker: ClientTracker | undefined;
   /** Last time that bytes were received or sent. */
   #activeAt: MonotonicMs;
   #frameBeganAt: MonotonicMs;
-  /** Start of the current turn of this connection on the event loop, and the last clock reading since then. */
-  #turnBeganAt: MonotonicMs;
-  #now: MonotonicMs;
-  #large: LargeFrame | undefined;
   #queuedBytesSeen = 0;
-  /** True once a request other than ApiVersions has started. */
-  #isUsed = false;
-  #isNamed = false;
   #isQueued = false;
   #receiving = false;
   #awaitsFlush = false;
-  #awaitsAdmission = false;
   #paused = false;
   #ending = false;
   #endReason: ConnectionEnd = 'stop';
@@ -108,8 +97,6 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.#onGone = onGone;
     this.#activeAt = services.clock.monotonic();
     this.#frameBeganAt = this.#activeAt;
-    this.#turnBeganAt = this.#activeAt;
-    this.#now = this.#activeAt;
     this.#assembler = new FrameAssembler({
       pool: services.pool,
       limits: services.limits,
@@ -132,15 +119,15 @@ export class Connection implements StreamHandler, ConnectionInfo {
       assembler: this.#assembler,
       pipeline: this.#pipeline,
     });
-    this.#sender = new ResponseSender({
+    this.#requests = new ConnectionRequests(this, {
       stream,
-      dispatcher: services.dispatcher,
-      writers: services.writers,
-      account: () => (this.isFollower ? undefined : this.memory.unsentAccount()),
-      onSent: () => this.proceed(),
-      onEncoded: (request, bytes) => this.#onEncodedLater(request, bytes),
+      services,
+      pipeline: this.#pipeline,
+      tracker: this.#tracker,
       onError: (error) => this.#onError(error),
+      flushSoon: (isTurnOver) => this.#flushSoon(isTurnOver || this.#assembler.isBlocked),
     });
+    this.#sender = this.#requests.sender;
     this.sasl = options.sasl?.open(this, services);
   }
 
@@ -163,7 +150,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
 
   /** True if the client has sent at most ApiVersions, and was active within the last `ms`. */
   isStarting(ms: number): boolean {
-    return !this.#isUsed && this.#services.clock.monotonic() - this.#activeAt < ms;
+    return !this.#requests.isUsed && this.#services.clock.monotonic() - this.#activeAt < ms;
   }
 
   /** Time without traffic. It is 0 while the client waits for the broker. */
@@ -240,11 +227,11 @@ export class Connection implements StreamHandler, ConnectionInfo {
   /** Runs the assembler over new or buffered bytes, sends the responses that are ready, then pauses or resumes reading. */
   #receive(now: MonotonicMs, step: () => void): void {
     this.#receiving = true;
-    this.#turnBeganAt = now;
-    this.#now = now;
+    this.#requests.beginTurn(now);
     try {
       step();
-      if (this.#assembler.isBlocked) this.#endWaitIfClosing();
+      if (this.#assembler.isBlocked)
+        this.#requests.endWaitIfClosing(() => this.#waitingFrames(), this.#activeAt);
     } catch (error) {
       this.#onError(error);
     } finally {
@@ -255,93 +242,15 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.#regulate();
   }
 
-  /** Returns false if the frame must wait. Otherwise, returns the end of the frames that were taken. */
   #onFrame(frame: Frame, receivedEnd: number): false | number {
-    if (this.#ending || this.#isTurnOver()) return false;
-    const route = this.#services.dispatcher.route(frame);
-    if (!this.#pipeline.mayStart(route) || this.#isOutputFull()) return false;
-    if (route?.isWrite === true && !this.#admitProduce()) return false;
-    const { requests } = this.#services;
-    if (
-      requests?.isTight === true &&
-      this.#large === undefined &&
-      !requests.mayStart(this.memory, route?.api.key, frame)
-    )
-      return false;
-    if (this.throttle?.mayBegin() === false) return false;
-    this.#frameBeganAt = this.#activeAt;
-    const request = this.#large === undefined ? this.#decode(frame) : this.#large.request;
-    if (request === undefined || this.throttle?.admits(request) === false) return false;
-    if (!this.#isNamed && !precedesLogin(request.apiKey)) this.#name(request);
-    if (receivedEnd > frame.end && this.#large === undefined) this.#joinRepeats(request, frame, receivedEnd);
-    this.#services.observer.onRequest(request);
-    request.client = this.#tracker?.onRequest(request);
-    if (this.#services.tracer !== undefined) startSpan(this.#services.tracer, request);
-    this.#pipeline.start(request);
-    this.memory.clientId = request.clientId;
-    this.#isUsed ||= request.route.api.key !== apiKey.ApiVersions;
-    const answer = this.#settle(request, () => this.#services.dispatcher.handle(request));
-    this.throttle?.onHandled(request);
-    if (answer instanceof Promise) this.#await(request, answer);
-    else this.#answer(request, answer);
-    this.#releaseLarge();
-    return request.joined?.end ?? frame.end;
+    if (this.#ending) return false;
+    const end = this.#requests.start(frame, receivedEnd, this.#activeAt);
+    if (end !== false) this.#frameBeganAt = this.#activeAt;
+    return end;
   }
 
-  #name(request: InFlightRequest): void {
-    this.#isNamed = true;
-    if (this.#services.entrance?.name(this, request) === false)
-      throw new ProtocolError('the budget of connections is used up');
-  }
-
-  /** Returns undefined for a large frame. The assembler offers it again when it is decoded. */
-  #decode(frame: Frame): InFlightRequest | undefined {
-    const { dispatcher } = this.#services;
-    try {
-      return this.sasl?.decode(frame, this.#activeAt) ?? dispatcher.decode(frame, this, this.#activeAt);
-    } catch (error) {
-      if (!(error instanceof LargeFrameError)) throw error;
-    }
-    this.#large = new LargeFrame(frame, dispatcher, this.#activeAt);
-    this.#large.onRelease = this.memory.chargeFrame(frame);
-    this.#large.decode(this).then(
-      () => this.proceed(),
-      (error: unknown) => this.#onError(error),
-    );
-    return undefined;
-  }
-
-  #releaseLarge(): void {
-    this.#large?.release();
-    this.#large = undefined;
-  }
-
-  /** The last request of a client that closes cannot start before its Fetch has ended. So that Fetch stops waiting. */
-  #endWaitIfClosing(): void {
-    const respondNow = this.#pipeline.latest?.respondNow;
-    if (respondNow === undefined) return;
-    const { dispatcher } = this.#services;
-    for (const frame of this.#assembler.waitingFrames(searchedFramesMax)) {
-      const route = dispatcher.route(frame);
-      if (route?.isClosing?.(dispatcher.decode(frame, this, this.#activeAt).body) === true) respondNow();
-    }
-  }
-
-  /** Adds the similar requests behind `frame` to `request`. It adds none while quotas or traces are on: they count single requests. */
-  #joinRepeats(request: InFlightRequest, frame: Frame, receivedEnd: number): void {
-    const { repeats } = request.route;
-    const { tracer, requestBytesMax: frameBytesMax } = this.#services;
-    if (repeats === undefined || tracer !== undefined || this.throttle?.hasQuotas === true) return;
-    const bounds = { receivedEnd, countMax: this.#pipeline.room - 1, frameBytesMax };
-    request.joined = repeats.join(request.body, request.apiVersion, frame, bounds);
-    request.bytes += request.joined?.bytes ?? 0;
-  }
-
-  /** Returns true when this connection has used up its time slice. It continues in the next turn of the event loop. */
-  #isTurnOver(): boolean {
-    if (this.#now - this.#turnBeganAt < this.#services.limits.turnMsMax) return false;
-    this.#flushSoon(true);
-    return true;
+  #waitingFrames(): Frame[] {
+    return this.#assembler.waitingFrames(searchedFramesMax);
   }
 
   #flushSoon(hasBacklog: boolean): void {
@@ -349,101 +258,6 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.#awaitsFlush = true;
     if (hasBacklog) this.#services.flusher.addAtEndOfTurn(this);
     else this.#services.flusher.add(this);
-  }
-
-  #isOutputFull(): boolean {
-    const { outputBytesMax } = this.#services.limits;
-    if (this.#sender.unflushedBytes >= outputBytesMax) this.#sender.flush();
-    return this.#sender.isEncoding || this.#sender.queuedBytes() >= outputBytesMax;
-  }
-
-  #admitProduce(): boolean {
-    const { admission } = this.#services;
-    if (admission.produceAllowed()) return true;
-    if (!this.#awaitsAdmission) {
-      this.#awaitsAdmission = true;
-      admission.onAllowed(() => {
-        this.#awaitsAdmission = false;
-        this.proceed();
-      });
-    }
-    return false;
-  }
-
-  #await(request: InFlightRequest, answer: Promise<object | undefined>): void {
-    const ownBody = request.joined === undefined ? request.body : undefined;
-    request.waitingCost = this.isFollower ? 0 : waitingCost(request.apiKey, request.bytes, ownBody);
-    if (request.waitingCost > 0)
-      this.#services.requests?.add(this.memory, request.apiKey, request.waitingCost, request.bytes);
-    answer.then(
-      (value) => this.#answerLater(request, () => value),
-      (error: unknown) => this.#answerLater(request, () => this.#services.dispatcher.fail(request, error)),
-    );
-  }
-
-  #answerLater(request: InFlightRequest, answer: () => object | undefined): void {
-    if (request.waitingCost > 0)
-      this.#services.requests?.add(this.memory, request.apiKey, -request.waitingCost, request.bytes);
-    try {
-      const value = this.#settle(request, answer);
-      if (this.#closed) return this.#pipeline.answer(request, undefined);
-      this.#answer(request, value);
-    } catch (error) {
-      return this.#onError(error);
-    }
-    if (!this.#closed) this.#flushSoon(this.#assembler.isBlocked);
-  }
-
-  /** Returns the result of `answer`. If it throws, the request ends without a response, and the caller closes the connection. */
-  #settle<T>(request: InFlightRequest, answer: () => T): T {
-    try {
-      return answer();
-    } catch (error) {
-      this.#pipeline.answer(request, undefined);
-      throw error;
-    }
-  }
-
-  #answer(request: InFlightRequest, answer: object | undefined): void {
-    this.#pipeline.answer(request, answer);
-    this.#encodeAnswered();
-  }
-
-  #encodeAnswered(): void {
-    for (let count = 0; !this.#sender.isEncoding; count++) {
-      const next = this.#pipeline.takeAnswered();
-      if (next === undefined) return;
-      if (count === 0) this.#now = this.#services.clock.monotonic();
-      this.#encode(next);
-    }
-  }
-
-  #encode(request: InFlightRequest): void {
-    const { answer } = request;
-    this.throttle?.onAnswered(request);
-    if (answer === undefined) {
-      request.finish();
-      return this.#onEncoded(request, 0);
-    }
-    request.client?.onResponse(request, answer);
-    const bytes = this.#sender.encode(request, this.throttle?.tell(request, answer) ?? answer);
-    if (bytes !== undefined) this.#onEncoded(request, bytes);
-  }
-
-  #onEncoded(request: InFlightRequest, bytes: number): void {
-    const code = (request.answer as { readonly errorCode?: number } | undefined)?.errorCode ?? 0;
-    if (request.span !== undefined) endSpan(request, code, bytes);
-    this.#services.observer.onResponse(request, code, this.#now - request.receivedAt, bytes);
-    if (request.closeReason !== undefined) throw new ProtocolError(request.closeReason);
-  }
-
-  #onEncodedLater(request: InFlightRequest, bytes: number): void {
-    this.#now = this.#services.clock.monotonic();
-    this.#onEncoded(request, bytes);
-    // The next response may be large too, and would hold this one back.
-    this.#sender.flush();
-    this.#encodeAnswered();
-    this.#flushSoon(this.#assembler.isBlocked);
   }
 
   /** Handles all errors that peers and handlers cause. An AssertionError is rethrown and ends the process. */
@@ -501,11 +315,10 @@ export class Connection implements StreamHandler, ConnectionInfo {
     if (this.#ending || this.#assembler.isStarved || this.throttle?.stopsReading === true) return true;
     if (!this.#assembler.isBlocked) return false;
     return (
-      this.#awaitsAdmission ||
-      (this.#large !== undefined && this.#large.request === undefined) ||
+      this.#requests.isDecoding ||
       this.#assembler.pendingBytes >= limits.backlogBytesMax ||
       this.#sender.queuedBytes() >= limits.outputBytesMax ||
-      this.#assembler.waitingFrames(searchedFramesMax).some(isUnansweredProduce)
+      this.#waitingFrames().some(isUnansweredProduce)
     );
   }
 
@@ -531,7 +344,9 @@ export class Connection implements StreamHandler, ConnectionInfo {
   /** Such a connection is not idle. Examples: a pending fetch, a producer under back-pressure. */
   #waitsForBroker(): boolean {
     if (this.#pipeline.waitingCount > 0 || this.#awaitsFlush || this.#sender.isEncoding) return true;
-    return this.#isQueued || this.#awaitsAdmission || this.#assembler.isStarved || this.#large !== undefined;
+    return (
+      this.#isQueued || this.memory.isDelayed || this.#assembler.isStarved || this.#requests.hasLargeFrame
+    );
   }
 
   #isFrameLate(now: MonotonicMs): boolean {
@@ -583,10 +398,8 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.#tracker?.close();
     this.#assembler.close();
     this.memory.closeReads();
-    this.#releaseLarge();
     this.sasl?.close();
-    this.#pipeline.abandon();
-    this.#sender.close();
+    this.#requests.close();
     this.memory.closeUnsent();
     for (const callback of this.#whenClosed ?? []) callback();
     this.#services.observer.onConnectionEnd(this.listenerName, reason);

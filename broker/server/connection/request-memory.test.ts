@@ -3,59 +3,18 @@
 import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { test } from 'node:test';
-import { Tasks } from '../../../common/flow/tasks.ts';
 import { TcpStream } from '../../../common/os/tcp-stream.ts';
-import { fetchApi, fetchResponse } from '../../../common/protocol/generated/fetch.ts';
-import { offsetCommitApi, offsetCommitResponse } from '../../../common/protocol/generated/offset-commit.ts';
-import { produceApi, produceResponse } from '../../../common/protocol/generated/produce.ts';
+import { offsetCommitApi } from '../../../common/protocol/generated/offset-commit.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import {
   txnOffsetCommitApi,
   txnOffsetCommitRequest,
-  txnOffsetCommitResponse,
 } from '../../../common/protocol/generated/txn-offset-commit.ts';
-import { Endpoint } from '../../../test/support/server/endpoint.ts';
+import { fetchFrame, produceFrame, setUp } from '../../../test/support/server/admission-bench.ts';
 import { requestBody, requestFrame } from '../../../test/support/wire/request-frame.ts';
-import { fetchOf, offsetCommitOf, produceOf } from '../../../test/support/wire/requests.ts';
-import { Budget } from '../../budget/budget.ts';
-import { route } from '../route.ts';
-import { RequestMemory } from './request-memory.ts';
+import { offsetCommitOf, produceOf } from '../../../test/support/wire/requests.ts';
 
 const mib = 1 << 20;
-const produceFrame = (bytes: number, clientId = 'producer'): Uint8Array =>
-  requestFrame(produceApi, 9, requestBody(produceApi, 9, produceOf('t', new Uint8Array(bytes))), {
-    clientId,
-  });
-
-function fetchFrame(partitions: number, clientId: string): Uint8Array {
-  const request = fetchOf('t');
-  request.topics = Array.from({ length: partitions }, () => request.topics[0]!);
-  return requestFrame(fetchApi, 12, requestBody(fetchApi, 12, request), { clientId });
-}
-
-/** Each request waits until the test answers it. */
-function setUp(limit: number) {
-  const started: { readonly clientId: string | null; answer(): void }[] = [];
-  const waiting = <Response>(response: Response) => ({
-    guard: 'betweenNodes' as const,
-    quota: { kind: 'request' } as const,
-    isWrite: false,
-    failure: () => response,
-    handle: (_: unknown, { clientId }: { readonly clientId: string | null }) =>
-      new Promise<Response>((resolve) => void started.push({ clientId, answer: () => resolve(response) })),
-  });
-  const endpoint = new Endpoint({
-    routes: [
-      route(produceApi, waiting(produceResponse({}))),
-      route(fetchApi, waiting(fetchResponse({}))),
-      route(txnOffsetCommitApi, waiting(txnOffsetCommitResponse({}))),
-      route(offsetCommitApi, { ...waiting(offsetCommitResponse({})), overlaps: true }),
-    ],
-  });
-  const budget = new Budget(() => limit);
-  const requests = new RequestMemory(budget, () => [], endpoint.clock, new Tasks(endpoint, 'checks'));
-  Object.assign(endpoint.services, { requests, budget: requests.frames });
-  return { endpoint, budget, started };
-}
 
 test('idle producers that all send at once wait, although their sockets chose a buffer before', () => {
   const { endpoint, budget } = setUp(16 * mib);

@@ -1,33 +1,30 @@
-// Divides the budget for requests (docs/internals/budgets.md). Produce requests that wait may take half of it, Fetch
-// requests a quarter, and offset commits an eighth. Frames that are incomplete or queued get the rest.
-//
-// No other request waits here: the members of a group wait for each other's requests.
+// Divides the budget for requests (docs/internals/budgets.md). Each kind of cost has its share for running requests, so a flood of one kind
+// delays no other. Frames that are incomplete or queued get the rest.
 
 import type { Tasks } from '../../../common/flow/tasks.ts';
-import type { Frame } from '../../../common/peer/frame-assembler.ts';
 import { connectionLimits } from '../../../common/peer/limits.ts';
 import { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { apiKey } from '../../../common/protocol/api-keys.ts';
-import type { ProduceRequest } from '../../../common/protocol/generated/produce.ts';
 import type { Budget } from '../../budget/budget.ts';
+import type { ClientKey } from '../../budget/client-key.ts';
+import { type AnyCost, memoryOfRequest, smallRequestBytes, writeOverheadBytes } from '../route-cost.ts';
 import { pressureCheckMs, pressureChecks } from './pressure-checks.ts';
 import { ReadSizes } from './read-sizes.ts';
 import type { ChargedConnection } from './unsent-account.ts';
 
-/** A connection gets so much without a wait. */
-const smallRequestBytes = 64 << 10;
-/** The objects of one Produce request. */
-const produceOverheadBytes = 1_024;
-/** With more partitions, a Produce request is wide: each of them counts with that overhead. */
-const narrowPartitionsMax = 50;
-/** A frame of this size has room for about so many batches. */
+type Room = Exclude<AnyCost['kind'], 'listing'>;
+
+/** The share of the budget up to which the requests of a kind start. */
+const shares: Readonly<Record<Room, number>> = {
+  write: 1 / 2,
+  fetch: 1 / 4,
+  commit: 1 / 8,
+  plain: 1 / 8,
+  urgent: Infinity,
+};
+/** A frame of this size has room for about 50 batches. */
 const narrowFrameBytes = 4 << 10;
-/** A partition has about 30 bytes in a Fetch request, and 600 while that request waits. */
-const fetchFactor = 20;
-/** A partition has about 18 bytes in an OffsetCommit request, and 550 while that request waits. */
-const commitFactor = 30;
-const commitOverheadBytes = 2_048;
 /** Under pressure, a large fetch waits only this long for records. */
 const fetchWaitMs = 500;
 export const frozenSenderMs = 2_000;
@@ -41,48 +38,32 @@ export interface RequestingConnection extends ChargedConnection {
   readonly silentSince: number;
   /** Answers a fetch that has arrived before this time. */
   endWait(receivedBefore: number): void;
-  retry(): void;
 }
 
-const commitKeys = new Set<number | undefined>([apiKey.OffsetCommit, apiKey.TxnOffsetCommit]);
-
-/** Returns 0 for a request that is not counted. Only its `body` shows that a Produce request is wide. */
-export function waitingCost(key: number | undefined, frameBytes: number, body?: object): number {
-  if (key === apiKey.Produce) {
-    const topics = (body as ProduceRequest | undefined)?.topicData;
-    let partitions = 0;
-    for (let at = 0; at < (topics?.length ?? 0); at++) partitions += topics![at]!.partitionData.length;
-    return frameBytes + produceOverheadBytes * (partitions > narrowPartitionsMax ? partitions : 1);
-  }
-  if (commitKeys.has(key)) return frameBytes * commitFactor + commitOverheadBytes;
-  return key === apiKey.Fetch && frameBytes * fetchFactor > smallRequestBytes ? frameBytes * fetchFactor : 0;
-}
+const roomOf = ({ kind }: AnyCost): Room => (kind === 'listing' ? 'plain' : kind);
 
 /** The replica id is at the end of a request, and it is the decoding that takes the memory. */
-const isFollowerFetch = (frame: Uint8Array): boolean =>
+export const isFollowerFetch = (frame: Uint8Array): boolean =>
   frame[1] === apiKey.Fetch &&
   /^broker-\d+-/.test(String.fromCharCode(...frame.subarray(clientIdPosition, clientIdPosition + 20)));
 
 export class RequestMemory {
   readonly frames: ReceiveBudget;
   readonly readSizes: ReadSizes;
-  /** While it is false, each request may start. */
-  isTight = false;
   /** While frames are short of memory, all connections receive into it. */
   smallBuffer: Uint8Array | undefined;
+  /** Called when `hasRoom` may have become true. */
+  onRoom: () => void = () => undefined;
   readonly #budget: Budget;
   readonly #connections: () => Iterable<RequestingConnection>;
   readonly #clock: Clock;
   readonly #checkSoon: () => void;
-  readonly #delayed = new Set<RequestingConnection>();
-  #produceBytes = 0;
-  /** The part of `#produceBytes` that wide requests hold. */
+  readonly #usedBytes: Record<Room, number> = { write: 0, fetch: 0, commit: 0, plain: 0, urgent: 0 };
+  #runningBytes = 0;
+  /** The memory of wide Produce requests. */
   #wideBytes = 0;
-  #fetchBytes = 0;
-  #commitBytes = 0;
   #checkedAt = 0;
-  #isRetryDue = false;
-  /** Since the last retry. A retry visits all delayed connections, so not each small request causes one. */
+  /** Since the last `onRoom`. That visits all delayed connections, so not each small request causes it. */
   #releasedBytes = 0;
 
   constructor(budget: Budget, connections: () => Iterable<RequestingConnection>, clock: Clock, tasks: Tasks) {
@@ -92,8 +73,7 @@ export class RequestMemory {
     this.#checkSoon = pressureChecks(tasks, () => this.#check());
     this.readSizes = new ReadSizes(budget);
     this.frames = new ReceiveBudget(connectionLimits.receiveBudgetBytes, smallRequestBytes, {
-      bytesMax: () =>
-        Math.max(budget.limit / 4, budget.limit - this.#produceBytes - this.#fetchBytes - this.#commitBytes),
+      bytesMax: () => Math.max(budget.limit / 4, budget.limit - this.#runningBytes),
       onChange: (bytes) => (bytes > 0 ? void budget.charge(bytes) : budget.release(-bytes)),
       isUrgent: isFollowerFetch,
       onShortage: () => {
@@ -108,59 +88,40 @@ export class RequestMemory {
     );
   }
 
-  /** A negative `cost` releases the memory. */
-  add(
-    connection: RequestingConnection,
-    key: number | undefined,
-    cost: number,
-    frameBytes: number = Infinity,
-  ): void {
-    connection.waitingBytes += cost;
-    if (key === apiKey.Produce && Math.abs(cost) > frameBytes + produceOverheadBytes) this.#wideBytes += cost;
-    if (key === apiKey.Produce) this.#produceBytes += cost;
-    else if (commitKeys.has(key)) this.#commitBytes += cost;
-    else this.#fetchBytes += cost;
-    if (cost > 0) this.#budget.charge(cost);
-    else this.#budget.release(-cost);
-    // Commits begin to wait at a quarter of the level of the others.
-    const bytes = this.#produceBytes + this.#fetchBytes + 4 * this.#commitBytes;
-    this.isTight = bytes > 4 * smallRequestBytes && bytes >= this.#budget.limit / 4;
-    if (cost >= 0 || this.#delayed.size === 0 || this.#isRetryDue) return;
-    this.#releasedBytes -= cost;
+  /** Negative `bytes` release the memory. */
+  add(connection: RequestingConnection, cost: AnyCost, bytes: number, frameBytes: number = Infinity): void {
+    connection.waitingBytes += bytes;
+    this.#runningBytes += bytes;
+    this.#usedBytes[roomOf(cost)] += bytes;
+    if (cost.kind === 'write' && Math.abs(bytes) > frameBytes + writeOverheadBytes) this.#wideBytes += bytes;
+    if (bytes >= 0) return void this.#budget.charge(bytes);
+    this.#budget.release(-bytes);
+    this.#releasedBytes -= bytes;
     if (this.#releasedBytes < smallRequestBytes) return;
-    // The delayed connections must come before the next request of this one.
-    this.#isRetryDue = true;
-    queueMicrotask(() => this.#retryDelayed());
-  }
-
-  #retryDelayed(): void {
-    this.#isRetryDue = false;
     this.#releasedBytes = 0;
-    const delayed = [...this.#delayed];
-    this.#delayed.clear();
-    for (const connection of delayed) connection.retry();
+    this.onRoom();
   }
 
-  /** After false, the connection gets `retry`. */
-  mayStart(connection: RequestingConnection, key: number | undefined, frame: Frame): boolean {
-    if (this.#hasRoom(connection, key, frame)) return true;
-    this.#delayed.add(connection);
-    this.#checkSoon();
-    return false;
-  }
-
-  #hasRoom({ waitingBytes }: RequestingConnection, key: number | undefined, frame: Frame): boolean {
-    const cost = waitingCost(key, frame.end - frame.start);
-    if (cost === 0) return true;
-    const { limit } = this.#budget;
-    if (commitKeys.has(key) && waitingBytes > 0) return this.#commitBytes < limit / 16;
+  hasRoom({ waitingBytes }: RequestingConnection, cost: AnyCost, frameBytes: number): boolean {
+    const room = roomOf(cost);
+    const usedBytes = this.#usedBytes[room];
+    if (usedBytes <= smallRequestBytes) return true;
+    const shareBytes = this.#budget.limit * shares[room];
+    // Up to half of the share, a connection may have several requests.
+    if (usedBytes < shareBytes / 2) return true;
+    if (room === 'commit' && waitingBytes > 0) return false;
     // This frame may be wide too, and then costs much more than its size.
-    if (key === apiKey.Produce && this.#wideBytes >= limit / 2 && frame.end - frame.start > narrowFrameBytes)
-      return false;
-    if (waitingBytes + cost <= smallRequestBytes) return true;
-    if (commitKeys.has(key)) return this.#commitBytes < limit / 8;
-    if (key === apiKey.Produce) return this.#produceBytes < limit / (waitingBytes > 0 ? 4 : 2);
-    return this.#fetchBytes < limit / 4 || isFollowerFetch(frame.bytes.subarray(frame.start, frame.end));
+    if (room === 'write' && this.#wideBytes >= shareBytes && frameBytes > narrowFrameBytes) return false;
+    if (waitingBytes + memoryOfRequest(cost, frameBytes) <= smallRequestBytes) return true;
+    return waitingBytes === 0 && usedBytes < shareBytes;
+  }
+
+  /** Call it repeatedly while requests wait for memory. */
+  onDelay(client: ClientKey): void {
+    this.#budget.note('slowed', client);
+    if (this.#usedBytes.fetch < this.#budget.limit * shares.fetch) return;
+    const receivedBefore = this.#clock.monotonic() - fetchWaitMs;
+    for (const one of this.#connections()) if (one.waitingBytes > 0) one.endWait(receivedBefore);
   }
 
   #check(): boolean {
@@ -170,11 +131,6 @@ export class RequestMemory {
     this.#checkedAt = now;
     if (isOnTime && this.frames.isShort) this.#closeFrozen(now);
     this.frames.wake();
-    this.#retryDelayed();
-    const [longest] = this.#delayed;
-    if (longest !== undefined) this.#budget.note('slowed', longest.clientKey);
-    if (longest !== undefined && this.#fetchBytes >= this.#budget.limit / 4)
-      for (const one of this.#connections()) if (one.waitingBytes > 0) one.endWait(now - fetchWaitMs);
     if (!this.frames.isShort) this.smallBuffer = undefined;
     return this.frames.isShort;
   }

@@ -11,7 +11,6 @@ import { systemClock } from '../../../common/os/clock.ts';
 import { TcpNetwork, type TcpNetworkOptions } from '../../../common/os/tcp.ts';
 import { systemTimers } from '../../../common/os/timers.ts';
 import { metadataApi, metadataResponse } from '../../../common/protocol/generated/metadata.ts';
-import { alwaysAdmit } from '../../../broker/server/connection/admission.ts';
 import { route, type AnyRoute } from '../../../broker/server/route.ts';
 import type { ConnectionServices } from '../../../broker/server/connection/connection-services.ts';
 import { ConnectionTable } from '../../../broker/server/connection/connection-table.ts';
@@ -58,7 +57,6 @@ export async function startLive(context: TestContext, options: LiveOptions = {})
   const timers = systemTimers;
   const services: ConnectionServices = {
     dispatcher: new Dispatcher(options.routes ?? [metadataRoute], logger),
-    admission: alwaysAdmit,
     observer: noObserver,
     clock,
     log: new LogLimiter({

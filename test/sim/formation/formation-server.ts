@@ -7,7 +7,6 @@ import type { LogDirIdentity } from '../../../broker/log/files/log-dir.ts';
 import { Tasks } from '../../../common/flow/tasks.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { Endpoint } from '../../../common/port/network.ts';
-import { alwaysAdmit } from '../../../broker/server/connection/admission.ts';
 import { formationRoute } from '../../../broker/server/cluster/formation-route.ts';
 import { KafkaEndpoint } from '../../../broker/server/kafka-endpoint.ts';
 import { noObserver } from '../../../broker/server/request-observer.ts';
@@ -77,7 +76,6 @@ export class FormationServer {
       ports,
       config: () => config,
       routes: [formationRoute(formation)],
-      admission: alwaysAdmit,
       observer: noObserver,
       pool: new ChunkPool({ chunkBytesMin: 4_096, freeBytesMax: 0 }),
     });

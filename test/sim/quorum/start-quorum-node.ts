@@ -15,7 +15,6 @@ import { VoterUpkeep } from '../../../broker/host/raft/voter-upkeep.ts';
 import { Tasks } from '../../../common/flow/tasks.ts';
 import type { Endpoint } from '../../../common/port/network.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
-import { alwaysAdmit } from '../../../broker/server/connection/admission.ts';
 import { apiVersionsRoute, featuresOf } from '../../../broker/server/api/cluster/api-versions.ts';
 import { describeControllersRoute } from '../../../broker/server/api/cluster/describe-cluster.ts';
 import { KafkaEndpoint } from '../../../broker/server/kafka-endpoint.ts';
@@ -114,7 +113,6 @@ export async function startQuorumNode(start: QuorumNodeStart): Promise<RunningNo
     ports,
     config: () => config,
     routes: [...routes, apiVersions],
-    admission: alwaysAdmit,
     observer: noObserver,
     pool: new ChunkPool({ chunkBytesMin: 4_096, freeBytesMax: 0 }),
   });

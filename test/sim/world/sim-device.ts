@@ -8,6 +8,9 @@ import { SimProcess } from './sim-process.ts';
 export class SimDevice {
   /** Each durable write and each sync takes this much longer. */
   flushMs = 0;
+  /** The bandwidth that all durable writes share. */
+  bytesPerMs = Infinity;
+  #transferredAtMs = 0;
   /** Defined during a stall. Its end calls them. */
   #stalled: (() => void)[] | undefined;
   #freezes = false;
@@ -20,7 +23,7 @@ export class SimDevice {
   }
 
   get isSick(): boolean {
-    return this.flushMs > 0 || this.#stalled !== undefined;
+    return this.flushMs > 0 || this.bytesPerMs < Infinity || this.#stalled !== undefined;
   }
 
   /** True while a flush waits because of a fault. */
@@ -37,13 +40,18 @@ export class SimDevice {
   cure(): void {
     const stalled = this.#stalled ?? [];
     this.flushMs = 0;
+    this.bytesPerMs = Infinity;
     this.#stalled = undefined;
     this.#freezes = false;
     for (const goOn of stalled) goOn();
   }
 
   /** Waits for as long as the faults delay a flush. `timers` are those of the calling process. */
-  async flush(timers: Timers): Promise<void> {
+  async flush(timers: Timers, bytes = 0): Promise<void> {
+    if (this.bytesPerMs < Infinity) {
+      this.#transferredAtMs = Math.max(this.#transferredAtMs, this.#time.nowMs) + bytes / this.bytesPerMs;
+      await sleep(timers, this.#transferredAtMs - this.#time.nowMs);
+    }
     this.#busyUntilMs = this.#time.nowMs + this.flushMs;
     if (this.flushMs > 0) await sleep(timers, this.flushMs);
     const stalled = this.#stalled;

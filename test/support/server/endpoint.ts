@@ -10,7 +10,6 @@ import { Reader } from '../../../common/protocol/reader.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
 import { readResponseHeader, writeRequestHeader } from '../../../common/protocol/frame.ts';
-import { alwaysAdmit, type Admission } from '../../../broker/server/connection/admission.ts';
 import type { AnyRoute } from '../../../broker/server/route.ts';
 import { Connection } from '../../../broker/server/connection/connection.ts';
 import type { ConnectionServices } from '../../../broker/server/connection/connection-services.ts';
@@ -137,7 +136,6 @@ export class MemoryStream implements Stream {
 export interface EndpointOptions {
   readonly routes: readonly AnyRoute[];
   readonly limits?: Partial<ConnectionLimits>;
-  readonly admission?: Admission;
   readonly observer?: RequestObserver;
   readonly requestBytesMax?: number;
   readonly idleMs?: number;
@@ -163,7 +161,6 @@ export class Endpoint {
         this.logger,
         new RequestSlicer(this.timers.budget, this.clock),
       ),
-      admission: options.admission ?? alwaysAdmit,
       observer: options.observer ?? noObserver,
       clock: this.clock,
       log: new LogLimiter({

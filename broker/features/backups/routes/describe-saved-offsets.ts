@@ -13,7 +13,7 @@ export const describeSavedOffsetsRoute = (restores: TopicRestores | undefined): 
   route(describeSavedOffsetsApi, {
     guard: (guards) => guards.onCluster('Alter'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) =>
       restores?.describeOffsets(request) ??
       describeSavedOffsetsResponse({

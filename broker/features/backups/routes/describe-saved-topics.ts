@@ -34,7 +34,7 @@ export const describeSavedTopicsRoute = (catalog: PointCatalog | undefined): Any
   route(describeSavedTopicsApi, {
     guard: (guards) => guards.onCluster('Alter'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: ({ name }) =>
       catalog === undefined
         ? refused(errorCode.INVALID_REQUEST, 'Restore points need a bucket: set caudal.remote.url.')

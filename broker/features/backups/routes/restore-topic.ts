@@ -21,7 +21,7 @@ export const restoreTopicRoute = ({
           : `end of the restore of topic ${name}`;
       }),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) =>
       orRefusal(
         controller.propose('restoreTopic', { ...request, voterIds: voterIds?.() ?? [] }),

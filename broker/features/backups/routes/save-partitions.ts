@@ -10,7 +10,7 @@ export const savePartitionsRoute = (jobs: SaveJobs | undefined): AnyRoute =>
   route(savePartitionsApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request) => jobs?.answer(request) ?? { errorCode: errorCode.INVALID_REQUEST, partitions: [] },
     failure: (_, code) => ({ errorCode: code, partitions: [] }),
   });

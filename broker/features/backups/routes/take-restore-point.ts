@@ -11,7 +11,7 @@ export const takeRestorePointRoute = ({ controller }: Pick<AdminDependencies, 'c
   route(takeRestorePointApi, {
     guard: (guards) => guards.onCluster('Alter'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) =>
       orRefusal(controller.propose('takeRestorePoint', request), (errorCode, errorMessage) =>
         takeRestorePointResponse({ errorCode, errorMessage }),

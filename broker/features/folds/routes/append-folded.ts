@@ -114,7 +114,7 @@ export const appendFoldedRoute = (handle: AppendToTarget): AnyRoute =>
     guard: 'betweenNodes',
     // The broker that got the batch from the client has counted it.
     quota: { kind: 'betweenNodes' },
-    isWrite: true,
+    cost: { kind: 'urgent', isWrite: true },
     overlaps: true,
     handle,
     failure: (_, code) => appendFoldedResponse({ errorCode: code }),

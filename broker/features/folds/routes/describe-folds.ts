@@ -19,7 +19,7 @@ export const describeFoldsRoute = ({ metadata }: Pick<AdminDependencies, 'metada
     guard: ({ each, denial }) =>
       each(['topics', 'topics'], (name, call) => denial(call, 'Describe', 'Topic', name)),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: ({ topics }) => ({
       topics: Array.from(new Set(topics), (name) => {
         const topic = metadata.image().topics.visibleByName.get(name);

@@ -10,7 +10,7 @@ export const fetchFoldedRoute = (folds: Folds): AnyRoute =>
   route(fetchFoldedApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request) =>
       folds.work?.merges.readClosed(request) ??
       fetchFoldedResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER }),

@@ -24,7 +24,7 @@ const policy: RoutePolicy<FoldPartitionsRequest, FoldPartitionsResponse> = {
       },
     ),
   quota: { kind: 'request' },
-  isWrite: false,
+  cost: { kind: 'plain' },
 };
 
 export const foldPartitionsRoute = ({

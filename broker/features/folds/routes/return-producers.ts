@@ -12,7 +12,7 @@ export const returnProducersRoute = (folds: Folds): AnyRoute =>
   route(returnProducersApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     overlaps: true,
     handle: (request) =>
       folds.work?.target.returnProducers(request) ??

@@ -8,7 +8,7 @@ export const surveyFoldRoute = (folds: Folds): AnyRoute =>
   route(surveyFoldApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request) => folds.work?.survey(request) ?? surveyFoldResponse(),
     failure: (_, errorCode) => surveyFoldResponse({ errorCode }),
   });

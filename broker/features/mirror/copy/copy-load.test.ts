@@ -13,7 +13,11 @@ const mib = 1 << 20;
 /** The disk has a long queue for `queueMs`. */
 function loaded({ copiedBytes = 2 * mib, isProduced = true, queueMs = 50, stopMs = 100_000 }) {
   const timers = new SimTimers();
-  const replicas = { pendingBytes: 8 * mib, producers: new ProducerActivity(new SimClock(timers)) };
+  const replicas = {
+    pendingBytes: 8 * mib,
+    store: { backlog: { bytesMax: 32 * mib } },
+    producers: new ProducerActivity(new SimClock(timers)),
+  };
   const tasks = new Tasks({ timers, clock: new SimClock(timers) }, 'mirror');
   const load = new CopyLoad(replicas, timers, tasks);
   timers.after(stopMs, () => tasks.cancel());

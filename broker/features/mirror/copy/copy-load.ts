@@ -4,11 +4,9 @@
 
 import type { Tasks } from '../../../../common/flow/tasks.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
-import { storageLimits } from '../../../limits.ts';
+import type { DiskBacklog } from '../../../log/disk-backlog.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 
-/** Copies pause well before Produce requests do. */
-const diskBytesMax = storageLimits.walPendingBytesMax / 2;
 const diskBytesBesideProducersMax = 1 << 20;
 /** With more bytes that wait for followers, the followers could fall out of the ISR. */
 const uncommittedBytesMax = 64 << 20;
@@ -18,7 +16,9 @@ const responsesBytesMax = 32 << 20;
 const writeMsPerByte = 2e-6;
 const writeMsPerBatch = 2e-3;
 
-type LocalWrites = Pick<ReplicaManager, 'pendingBytes' | 'producers'>;
+interface LocalWrites extends Pick<ReplicaManager, 'pendingBytes' | 'producers'> {
+  readonly store: { readonly backlog: Pick<DiskBacklog, 'bytesMax'> };
+}
 
 export class CopyLoad {
   readonly #replicas: LocalWrites;
@@ -35,8 +35,9 @@ export class CopyLoad {
     this.#tasks = tasks;
   }
 
+  /** Copies leave half of the memory for waiting bytes to the producers. */
   get isDiskBehind(): boolean {
-    return this.#replicas.pendingBytes >= diskBytesMax;
+    return this.#replicas.pendingBytes >= this.#replicas.store.backlog.bytesMax / 2;
   }
 
   get areFollowersBehind(): boolean {

@@ -21,7 +21,7 @@ export const alterMirrorRoute = (mirrorRequests: MirrorRequestsLoader): AnyRoute
     guard: alterMirrorGuard,
     quota: { kind: 'request' },
     // Only a request that brings records for a log counts as a write.
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: async (request, { access }) => {
       // A failback also deletes the ACLs that were revoked in the source cluster, but only for a caller who may delete ACLs.
       const mayDeleteAcls = access?.allows('Alter', 'Cluster', clusterResourceName) ?? true;

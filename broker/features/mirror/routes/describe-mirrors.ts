@@ -16,7 +16,7 @@ export const describeMirrorsRoute = (mirrorRequests: MirrorRequestsLoader): AnyR
   route(describeMirrorsApi, {
     guard: (guards) => guards.onCluster('DescribeConfigs'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: async (request) =>
       (await mirrorRequests())?.describe(request) ??
       describeMirrorsResponse({ errorCode: errorCode.NOT_CONTROLLER }),

@@ -15,7 +15,7 @@ export const surveyMirrorRoute = (
   route(surveyMirrorApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request) => answer(request) ?? surveyMirrorResponse({}),
     failure: (_, errorCode) => surveyMirrorResponse({ errorCode }),
   });

@@ -9,7 +9,7 @@ export const announceChangesRoute = (protection: GroupProtection): AnyRoute =>
   route(announceChangesApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request) => receiveAnnouncement(protection.dependencies, request),
     failure: (_, errorCode) => ({ errorCode }),
   });

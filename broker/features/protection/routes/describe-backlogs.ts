@@ -12,7 +12,7 @@ export const describeBacklogsRoute = (protection: GroupProtection): AnyRoute =>
   route(describeBacklogsApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request) => describeBacklogs(protection.dependencies, request),
     failure: ({ positions }, errorCode) => ({
       backlogs: positions.map(() => describeBacklogsResponseBacklog({ errorCode })),

@@ -17,7 +17,7 @@ export const describeGroupRetentionRoute = (protection: GroupProtection): AnyRou
         );
       }),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     async handle({ groupId }) {
       const { watch, dependencies } = protection;
       if (watch.partitionsOf(groupId).length > 0) await watch.refresh([groupId]);

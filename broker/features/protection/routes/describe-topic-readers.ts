@@ -25,7 +25,7 @@ export const describeTopicReadersRoute = (protection: GroupProtection): AnyRoute
         });
       },
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) => describeTopicReaders(protection.dependencies, request),
     failure: (_, errorCode) => describeTopicReadersResponse({ errorCode }),
   });

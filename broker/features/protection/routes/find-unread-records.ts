@@ -12,7 +12,7 @@ export const findUnreadRecordsRoute = (protection: GroupProtection): AnyRoute =>
   route(findUnreadRecordsApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request) => findUnreadRecords(protection.dependencies, request),
     failure: ({ positions }, errorCode) => ({
       ranges: positions.map(() => findUnreadRecordsResponseRange({ errorCode })),

@@ -21,7 +21,7 @@ export const callRegistryRoute = (calls: RegistryCalls | undefined): AnyRoute =>
   route(callRegistryApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     overlaps: true,
     handle: (request, { connection }) =>
       calls?.(request, {

@@ -47,7 +47,7 @@ export function describeRegistryRoute({
   return route(describeRegistryApi, {
     guard: 'open',
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (_request, { connection }) => ({
       errorCode: errorCode.NONE,
       url: config.caudalRegistryAdvertisedUrl || urlFor(connection.listenerName),

@@ -13,7 +13,7 @@ export const fetchSchemasRoute = (host: Pick<RegistryHost, 'serve'> | undefined)
   route(fetchSchemasApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request) =>
       host?.serve(request) ?? fetchSchemasResponse({ errorCode: errorCode.UNSUPPORTED_VERSION }),
     failure: (_, code) => fetchSchemasResponse({ errorCode: code }),

@@ -12,7 +12,11 @@ export interface TelemetryRouteDependencies {
 }
 
 /** As in Kafka, a client needs no right to push its own metrics. */
-export const telemetryPolicy = { guard: 'open', quota: { kind: 'request' }, isWrite: false } as const;
+export const telemetryPolicy = {
+  guard: 'open',
+  quota: { kind: 'request' },
+  cost: { kind: 'plain' },
+} as const;
 
 export function senderOf({ clientId, connection }: RequestContext): TelemetrySender {
   // Kafka has the same word for a client that has not named its software.

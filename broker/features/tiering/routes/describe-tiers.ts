@@ -135,7 +135,7 @@ export const describeTiersRoute = (dependencies: DescribeTiersDependencies): Any
     guard: ({ each, denial }) =>
       each(['topics', 'topics'], ({ name }, call) => denial(call, 'Describe', 'Topic', name)),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) =>
       (request.asksContinuation ? describeContinuations : describeTiers)(dependencies, request),
     failure: ({ topics }, code) =>

@@ -30,6 +30,7 @@ import {
   type FetchResponse,
 } from '../../../../common/protocol/generated/fetch.ts';
 import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
+import type { DiskBacklog } from '../../../log/disk-backlog.ts';
 import type { CatchUps } from './catch-ups.ts';
 import type { CopyRisk } from './copy-risk.ts';
 import { FollowerSession, type SessionChanges } from './follower-session.ts';
@@ -60,6 +61,7 @@ export interface FollowerFetcherOptions {
   /** The rate of this broker for replicas that catch up. */
   readonly throttle: ReplicationThrottle;
   readonly catchUp: CatchUps;
+  readonly backlog: Pick<DiskBacklog, 'fetchBytes' | 'bytesMax'>;
   /** The present address of a broker; undefined if it is unknown. */
   readonly endpointOf: (broker: BrokerId) => Endpoint | undefined;
   readonly config: () => FollowerFetchConfig;
@@ -79,6 +81,11 @@ const assignmentMs = 500;
 const riskCheckMs = 250;
 /** A connection that serves no partition for so long is opened again: a stale name may have led to another broker. */
 const unservedMsMax = 5_000;
+/**
+ * The part of the memory for waiting bytes that a fetch asks for. The leader may add a quarter of that for small partitions. A response then
+ * still has less than a quarter of the memory, so the pool can keep the buffers of several.
+ */
+const responseShare = 0.19;
 
 const retryMs = (failures: number): number => backoffMs(failures, retryMsMin, retryMsMax);
 /** The next request begins a new session at once. */
@@ -118,6 +125,8 @@ export class FollowerFetcher implements FollowerSource {
   #isInterrupted = false;
   #assigningUntil = 0;
   #nextRiskCheckAt = 0;
+  /** The time from the last request to its response. */
+  #fetchMs = 0;
   /** Ends the current pause. */
   #wake: () => void = () => {};
 
@@ -258,6 +267,7 @@ export class FollowerFetcher implements FollowerSource {
       }
       const beganAt = this.#now;
       const { code, bytes, isServed, canGiveWay } = await this.#ask(connection, session, fields);
+      this.#fetchMs = this.#now - beganAt;
       if (!sessionErrors.has(code))
         throw new PeerError('bad-answer', `broker ${this.#leader} refuses fetches: ${code}`);
       this.#link.onAnswer();
@@ -337,7 +347,7 @@ export class FollowerFetcher implements FollowerSource {
       },
       maxWaitMs,
       minBytes: replicaFetchMinBytes,
-      maxBytes: replicaFetchResponseMaxBytes,
+      maxBytes: Math.min(replicaFetchResponseMaxBytes, this.#responseBytesMax()),
       isolationLevel: 0,
       sessionId: fields.sessionId,
       sessionEpoch: fields.sessionEpoch,
@@ -357,6 +367,13 @@ export class FollowerFetcher implements FollowerSource {
         return this.#process(session, response, chunk);
       },
     });
+  }
+
+  /** Small writes wait until the disk has written a response. A copy has its own limit for that (`catch-ups.ts`). */
+  #responseBytesMax(): number {
+    const { backlog } = this.#options;
+    const bytesMax = Math.floor(backlog.bytesMax * responseShare);
+    return this.#mode === 'durable' ? Math.min(bytesMax, backlog.fetchBytes(this.#fetchMs)) : bytesMax;
   }
 
   /** The leader may wait for records until a resting partition continues. */

@@ -4,8 +4,8 @@
 // offset never gets another content in the same leader epoch.
 
 import { abortedIn } from '../../../log/read/aborted-lookup.ts';
-import { nothingRead, offsetAfter } from '../../../log/read/log-reader.ts';
-import type { ReadRange, ReadResult } from '../../../log/read/read-result.ts';
+import { nothingRead, offsetAfter, readTail } from '../../../log/read/log-reader.ts';
+import { type ReadRange, type ReadResult, releaseRead } from '../../../log/read/read-result.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import type { FetchOptions } from './fetch-options.ts';
 import { failedResult, type FetchResult, releaseAll, resultOf, unreadResult } from './fetch-result.ts';
@@ -24,6 +24,12 @@ export interface TargetReadDependencies {
    */
   readonly readsBatchOfEach?: boolean;
 }
+
+/**
+ * A full response to a follower still takes the partitions that have at most so many unread bytes, and grows by up to a quarter for them.
+ * Otherwise a small write would wait until each partition of a backfill has had its turn.
+ */
+const fewBytesMax = 64 << 10;
 
 export class TargetReads {
   /** The fetch adds targets while it waits. */
@@ -81,7 +87,16 @@ export class TargetReads {
     let cold = false;
     const results: (FetchResult | Promise<FetchResult>)[] = [];
     const { readsBatchOfEach = false } = this.#dependencies;
+    let spare = this.#options.reader === 'follower' ? maxBytes / 4 : 0;
     for (const target of this.#targets) {
+      const fewBytes = any && spare > 0 && left < fewBytesMax ? this.#fewUnreadBytes(target, spare) : 0;
+      if (fewBytes > left) {
+        spare -= fewBytes;
+        const result = this.#readOne(target, fewBytes, false);
+        cold ||= result instanceof Promise;
+        results.push(result);
+        continue;
+      }
       const result = this.#readOne(target, left, !any || (readsBatchOfEach && left > 0));
       results.push(result);
       if (result instanceof Promise) {
@@ -96,6 +111,25 @@ export class TargetReads {
       }
     }
     return cold ? Promise.all(results.map((one) => Promise.resolve(one))) : (results as FetchResult[]);
+  }
+
+  /** Returns 0 unless the unread records are few, and all in memory. */
+  #fewUnreadBytes(target: FetchTarget, bytesMax: number): number {
+    const { partition, fetchOffset: offset } = target;
+    const { log } = partition.stored;
+    if (partition.hasEnded || log.closed) return 0;
+    const limitOffset = this.limit(target);
+    if (offset >= limitOffset) return 0;
+    const read = readTail(log, {
+      offset,
+      limitOffset,
+      maxBytes: Math.min(bytesMax, fewBytesMax),
+      minOneBatch: false,
+    });
+    if (read === undefined) return 0;
+    const bytes = read.bytes > 0 && offsetAfter(read) >= limitOffset ? read.bytes : 0;
+    releaseRead(read);
+    return bytes;
   }
 
   /** True if the read took most of the space that was `left`, and more records follow. The rest is not worth a look at other partitions. */

@@ -79,7 +79,7 @@ export function apiVersionsRoute(options: ApiVersionsOptions): AnyRoute {
   const self: AnyRoute = route(apiVersionsApi, {
     guard: 'open',
     quota: { kind: 'exempt' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request, context) => answer(request, context, { ...options, ranges }),
     // Also the response to an unsupported version, encoded in version 0. The client then chooses a version of this range.
     failure: (_request, code) => apiVersionsResponse({ errorCode: code, apiKeys: [versionRange(self)] }),

@@ -29,7 +29,7 @@ export const describeClientsRoute = (source: ClientSource, budgets: Budgets): An
   route(describeClientsApi, {
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle(request, { access }) {
       if (request.onlyBudgets) return describeClientsResponse({ budgets: describeBudgets(budgets) });
       return request.topic !== null && access?.check('Describe', 'Topic', request.topic) === false

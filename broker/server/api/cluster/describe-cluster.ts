@@ -27,7 +27,7 @@ export function describeClusterRoute(
     // The handler checks the rights while it lists the authorized operations.
     guard: 'open',
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle(request, context) {
       if (request.endpointType === endpointType.controller) {
         return refused(
@@ -80,7 +80,7 @@ export const describeControllersRoute = (
   route(describeClusterApi, {
     guard: (guards) => guards.onCluster('Alter'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle(request, { connection }) {
       if (request.endpointType !== endpointType.controller)
         return refused(

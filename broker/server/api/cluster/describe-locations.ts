@@ -19,7 +19,7 @@ export const describeLocationsRoute = (
   route(describeLocationsApi, {
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: ({ omitsLosses }, { access }) =>
       describeLocationsResponse({
         brokers: Array.from(metadata.image().brokers.values(), ({ id, machine }) => ({

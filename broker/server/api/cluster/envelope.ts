@@ -39,7 +39,7 @@ export function envelopeRoute({ routes, metadata, logger }: EnvelopeDependencies
     // The request inside passes its own guard, with the principal and the address of the client.
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     overlaps: true,
     handle: async (envelope, context) => {
       const isLarge = envelope.requestData.length > bytesAtOnce;

@@ -12,7 +12,7 @@ export function unregisterBrokerRoute({ controller }: Pick<AdminDependencies, 'c
   return route(unregisterBrokerApi, {
     guard: (guards) => guards.clusterChange(({ brokerId }) => `broker ${brokerId}`),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) => {
       const work = controller.propose('unregisterBroker', { brokerId: brokerId(request.brokerId) });
       return orRefusal(

@@ -11,7 +11,7 @@ export function unregisterControllerRoute({ controller }: Pick<AdminDependencies
   return route(unregisterControllerApi, {
     guard: (guards) => guards.clusterChange(({ controllerId }) => `controller ${controllerId}`),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) =>
       orRefusal(
         controller

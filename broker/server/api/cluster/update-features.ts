@@ -18,7 +18,7 @@ export function updateFeaturesRoute({
   return route(updateFeaturesApi, {
     guard: (guards) => guards.updateFeatures,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request, { apiVersion }) => {
       const work = controller
         .propose('updateFeatures', { ...request, voterIds: voterIds() })

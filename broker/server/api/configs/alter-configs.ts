@@ -15,7 +15,7 @@ export function alterConfigsRoute(dependencies: Pick<AdminDependencies, 'control
   return configAlterationRoute(alterConfigsApi, dependencies, {
     guard: (guards) => guards.alterConfigs,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     replace: true,
     changeOf: ({ name, value }: AlterConfigsRequestConfig) => ({ name, operation: 'set', value }),
   });

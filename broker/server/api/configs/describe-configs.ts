@@ -53,8 +53,7 @@ export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
   return route(describeConfigsApi, {
     guard: (guards) => guards.describeConfigs,
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: () => 'configs',
+    cost: { kind: 'listing', subjectOf: () => 'configs' },
     handle: (request, context) =>
       inSlices(context, describe(dependencies, request, context.apiVersion), resourcesAtOnce),
     failure(request, code): DescribeConfigsResponse {

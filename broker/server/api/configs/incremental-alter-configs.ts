@@ -20,7 +20,7 @@ export function incrementalAlterConfigsRoute(
   return configAlterationRoute(incrementalAlterConfigsApi, dependencies, {
     guard: (guards) => guards.incrementalAlterConfigs,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     replace: false,
     changeOf: ({ name, configOperation, value }: IncrementalAlterConfigsRequestConfig) => ({
       name,

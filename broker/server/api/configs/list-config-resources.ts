@@ -24,8 +24,7 @@ export function listConfigResourcesRoute({ metadata }: Pick<AdminDependencies, '
   return route(listConfigResourcesApi, {
     guard: (guards) => guards.onCluster('DescribeConfigs'),
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: () => 'resources',
+    cost: { kind: 'listing', subjectOf: () => 'resources' },
     handle({ resourceTypes }, { apiVersion }) {
       const wanted =
         apiVersion === 0 ? [clientMetrics] : resourceTypes.length === 0 ? allTypes : resourceTypes;

@@ -204,7 +204,7 @@ export function fetchRoute(
       },
       bytesOf: recordBytesOf,
     },
-    isWrite: false,
+    cost: { kind: 'fetch' },
     handle: (request, context) =>
       isOldVersion(fetchApi, context.apiVersion)
         ? handleOld(request, context)

@@ -27,8 +27,7 @@ export function consumerGroupDescribeRoute({ groups: host, image }: GroupDepende
   return route(consumerGroupDescribeApi, {
     guard: (guards) => guards.consumerGroupDescribe,
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: ({ groupIds }) => groupIds[0],
+    cost: { kind: 'listing', subjectOf: ({ groupIds }) => groupIds[0] },
     async handle({ groupIds, includeAuthorizedOperations }, { access }) {
       const groups = await host.inTurns(groupIds, describe);
       return consumerGroupDescribeResponse({

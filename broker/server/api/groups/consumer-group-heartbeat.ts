@@ -20,7 +20,7 @@ export function consumerGroupHeartbeatRoute({ groups, gate, image }: GroupDepend
   return route(consumerGroupHeartbeatApi, {
     guard: (guards) => guards.groupHeartbeat(),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     async handle(request, { apiVersion, clientId, connection, access }) {
       if (!hasConsumerProtocol(image().features))
         return consumerGroupHeartbeatResponse({ errorCode: errorCode.UNSUPPORTED_VERSION });

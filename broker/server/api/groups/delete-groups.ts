@@ -30,7 +30,7 @@ export function deleteGroupsRoute(
   return route(deleteGroupsApi, {
     guard: (guards) => guards.deleteGroups,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     async handle({ groupsNames }) {
       // Deleted in order, so the second occurrence of a name gets GROUP_ID_NOT_FOUND.
       return deleteGroupsResponse({ results: await groups.inTurns(groupsNames, deleteOne) });

@@ -22,7 +22,7 @@ export const describeGroupStatusRoute = (
   route(describeGroupStatusApi, {
     guard: (guards) => guards.describeGroupStatus,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle({ groupId, asksCommits }) {
       const refusal = groups.refusalOf(groupId);
       if (refusal !== undefined) return describeGroupStatusResponse({ errorCode: refusal.errorCode });

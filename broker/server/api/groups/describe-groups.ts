@@ -23,8 +23,7 @@ export function describeGroupsRoute({ groups: host }: GroupDependencies): AnyRou
   return route(describeGroupsApi, {
     guard: (guards) => guards.describeGroups,
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: ({ groups }) => groups[0],
+    cost: { kind: 'listing', subjectOf: ({ groups }) => groups[0] },
     async handle(request, { apiVersion, access }) {
       const groups = await host.inTurns(request.groups, (groupId) => describe(groupId, apiVersion));
       return describeGroupsResponse({

@@ -36,7 +36,7 @@ export function findCoordinatorRoute({ topics, topicOfType, image }: FindCoordin
   return route(findCoordinatorApi, {
     guard: (guards) => guards.findCoordinator(severalKeysVersion),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     async handle(request, context) {
       const keys = keysOf(request, context.apiVersion);
       const topic = topicOfType.get(request.keyType);

@@ -13,7 +13,7 @@ export function heartbeatRoute({ groups }: GroupDependencies): AnyRoute {
   return route(heartbeatApi, {
     guard: (guards) => guards.onGroup('Read'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     async handle(request) {
       if (request.groupId === '') return heartbeatResponse({ errorCode: errorCode.INVALID_GROUP_ID });
       const answer = await groups.ask(request.groupId, 'heartbeat', request);

@@ -27,7 +27,7 @@ export function joinGroupRoute(
   return route(joinGroupApi, {
     guard: (guards) => guards.onGroup('Read'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     async handle(request, context) {
       if (request.groupId === '') return failure(request, errorCode.INVALID_GROUP_ID);
       const { apiVersion, clientId, connection, access } = context;

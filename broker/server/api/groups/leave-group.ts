@@ -12,7 +12,7 @@ export function leaveGroupRoute({ groups }: GroupDependencies): AnyRoute {
   return route(leaveGroupApi, {
     guard: (guards) => guards.onGroup('Read'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     async handle(request, { apiVersion }) {
       if (request.groupId === '') return leaveGroupResponse({ errorCode: errorCode.INVALID_GROUP_ID });
       const answer = await groups.ask(request.groupId, 'leave', { apiVersion, request });

@@ -12,8 +12,7 @@ export function listGroupsRoute({ groups }: GroupDependencies): AnyRoute {
   return route(listGroupsApi, {
     guard: (guards) => guards.listGroups,
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: () => 'groups',
+    cost: { kind: 'listing', subjectOf: () => 'groups' },
     async handle({ statesFilter, typesFilter }) {
       const answers = await groups.askAll('list', { statesFilter, typesFilter });
       return answers instanceof CoordinatorRefusal

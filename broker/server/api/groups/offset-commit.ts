@@ -29,7 +29,7 @@ export function offsetCommitRoute({ groups, image }: GroupDependencies): AnyRout
   return route(offsetCommitApi, {
     guard: (guards) => guards.offsetCommit,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'commit' },
     async handle(request, context) {
       const { apiVersion } = context;
       const byId = apiVersion >= topicIdsVersion;

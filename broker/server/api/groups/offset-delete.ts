@@ -16,7 +16,7 @@ export function offsetDeleteRoute({ groups, image }: GroupDependencies): AnyRout
   return route(offsetDeleteApi, {
     guard: (guards) => guards.offsetDelete,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     async handle(request) {
       const { groupId } = request;
       if (groupId === '') return failure(errorCode.INVALID_GROUP_ID);

@@ -34,8 +34,7 @@ export function offsetFetchRoute(dependencies: GroupDependencies): AnyRoute {
   return route(offsetFetchApi, {
     guard: (guards) => guards.offsetFetch(severalGroupsVersion, withoutOffset),
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf,
+    cost: { kind: 'listing', subjectOf: listingOf },
     async handle(request, { apiVersion }) {
       const groups = await dependencies.groups.inTurns(groupsOf(request, apiVersion), (group) =>
         fetchGroup(dependencies, group, { apiVersion, requireStable: request.requireStable }),

@@ -15,7 +15,7 @@ export const resetGroupOffsetsRoute = (control: Pick<CoordinatorControl, 'reset'
   route(resetGroupOffsetsApi, {
     guard: (guards) => guards.resetGroupOffsets,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     async handle({ groupId, offsets: asked, unknownTags }) {
       if (asked.some(({ partition, offset }) => partition < 0 || offset < 0))
         return resetGroupOffsetsResponse({

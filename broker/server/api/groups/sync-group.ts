@@ -13,7 +13,7 @@ export function syncGroupRoute({ groups }: GroupDependencies): AnyRoute {
   return route(syncGroupApi, {
     guard: (guards) => guards.onGroup('Read'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     async handle(request, context) {
       if (request.groupId === '') return syncGroupResponse({ errorCode: errorCode.INVALID_GROUP_ID });
       const { apiVersion } = context;

@@ -29,7 +29,7 @@ export function txnOffsetCommitRoute({ groups, image }: GroupDependencies): AnyR
   return route(txnOffsetCommitApi, {
     guard: (guards) => guards.txnOffsetCommit(txnTopicIdsVersion),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'commit' },
     async handle(request, context) {
       const version = context.apiVersion;
       const { groupId, transactionalId, producerId, producerEpoch, memberId, groupInstanceId } = request;

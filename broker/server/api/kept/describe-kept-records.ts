@@ -10,7 +10,7 @@ export const describeKeptRecordsRoute = (shelf: OnDemand<KeptShelf>): AnyRoute =
   route(describeKeptRecordsApi, {
     guard: (guards) => guards.describeKeptRecords,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: async (request) => (await shelf.load()).describe(request),
     failure: (_, errorCode) => ({
       errorCode,

@@ -10,7 +10,7 @@ export const destroyKeptRecordsRoute = (shelf: OnDemand<KeptShelf>): AnyRoute =>
   route(destroyKeptRecordsApi, {
     guard: (guards) => guards.destroyKeptRecords,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: async (request) => (await shelf.load()).destroy(request),
     failure: (_, errorCode) => ({ errorCode, errorMessage: null, entries: [] }),
   });

@@ -13,7 +13,7 @@ export const readKeptRecordsRoute = (shelf: OnDemand<KeptShelf>): AnyRoute =>
   route(readKeptRecordsApi, {
     guard: (guards) => guards.readKeptRecords,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: async (request) => (await shelf.load()).read(request),
     failure: (_, errorCode) => readKeptRecordsResponse({ errorCode }),
   });

@@ -57,7 +57,7 @@ export function alterReplicaLogDirsRoute({
   return route(alterReplicaLogDirsApi, {
     guard: (guards) => guards.onCluster('Alter'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) => responseOf(request, codeOf),
     failure: (request, code) => responseOf(request, () => code),
   });

@@ -203,7 +203,7 @@ export function deleteRecordsRoute(dependencies: DeleteRecordsDependencies): Any
   return route(deleteRecordsApi, {
     guard: (guards) => guards.deleteRecords,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: async (request, context) => {
       const response = deleteRecordsResponse();
       const moving: Promise<void>[] = [];

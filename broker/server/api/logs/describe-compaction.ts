@@ -12,7 +12,7 @@ export const describeCompactionRoute = (replicas: ReplicaManager): AnyRoute =>
   route(describeCompactionApi, {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request) => describeCompaction(replicas, request),
     failure: (_, errorCode) => describeCompactionResponse({ errorCode }),
   });

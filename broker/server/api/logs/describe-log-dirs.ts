@@ -72,8 +72,7 @@ export function describeLogDirsRoute(dependencies: DescribeLogDirsDependencies):
   return route(describeLogDirsApi, {
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: () => 'logs',
+    cost: { kind: 'listing', subjectOf: () => 'logs' },
     handle: (request, context) => inSlices(context, describe(dependencies, request)),
     failure: (_, code) => describeLogDirsResponse({ errorCode: code }),
   });

@@ -72,8 +72,7 @@ export function describeProducersRoute(replicas: ReplicaManager): AnyRoute {
   return route(describeProducersApi, {
     guard: (guards) => guards.describeProducers,
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: () => 'producers',
+    cost: { kind: 'listing', subjectOf: () => 'producers' },
     handle: (request, context) => {
       const room = { producers: listedProducersMax };
       return inSlices(

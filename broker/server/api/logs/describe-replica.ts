@@ -48,7 +48,7 @@ export const describeReplicaRoute = (replicas: ReplicaManager): AnyRoute =>
   route(describeReplicaApi, {
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) => describe(replicas, request),
     failure: (_, code) => describeReplicaResponse({ errorCode: code }),
   });

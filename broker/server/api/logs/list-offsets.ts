@@ -247,7 +247,7 @@ export function listOffsetsRoute(dependencies: ListOffsetsDependencies): AnyRout
   return route(listOffsetsApi, {
     guard: (guards) => guards.listOffsets,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request, context) => handler.handle(request, context.apiVersion),
     failure,
   });

@@ -58,7 +58,7 @@ export function offsetForLeaderEpochRoute(replicas: ReplicaManager): AnyRoute {
   return route(offsetForLeaderEpochApi, {
     guard: (guards) => guards.offsetForLeaderEpoch,
     quota: { kind: 'request', isFromBroker: ({ replicaId }) => replicaId >= 0 },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: async (request, context) => {
       const searches: (() => Promise<unknown>)[] = [];
       const steps = respond(request, (topic, asked) => {

@@ -9,11 +9,14 @@ import type {
   ProduceResponseResponse,
 } from '../../../../common/protocol/generated/produce.ts';
 
-export function needsSlices({ topicData }: ProduceRequest): boolean {
+export function partitionsOf({ topicData }: ProduceRequest): number {
   let partitions = 0;
   for (const { partitionData } of topicData) partitions += partitionData.length;
-  return partitions > replicaLimits.appendsPerTurn;
+  return partitions;
 }
+
+export const needsSlices = (request: ProduceRequest): boolean =>
+  partitionsOf(request) > replicaLimits.appendsPerTurn;
 
 /** The slices have the partitions in their order. */
 export function slicesOf(request: ProduceRequest): ProduceRequest[] {

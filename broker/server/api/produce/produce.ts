@@ -33,6 +33,7 @@ import { type PreparationDependencies, ProducePreparation } from './produce-prep
 import { PreparedRequest } from './prepared-request.ts';
 import { ProduceQueue } from './produce-queue.ts';
 import { produceRepeats } from './produce-repeats.ts';
+import { partitionsOf } from './produce-slices.ts';
 import { RefusedBatches } from './refused-batches.ts';
 import type { Answer } from '../../handler.ts';
 import { type AnyRoute, route, isOldVersion } from '../../route.ts';
@@ -125,7 +126,7 @@ export const produceRoute = (handler: ProduceHandler, gate: RequestGate): AnyRou
   route(produceApi, {
     guard: (guards) => guards.produce,
     quota: { kind: 'produce' },
-    isWrite: true,
+    cost: { kind: 'write', partitionsOf },
     overlaps: true,
     repeats: produceRepeats,
     handle: (request, context) => handler.handle(request, context, gate),

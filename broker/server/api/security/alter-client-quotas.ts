@@ -17,7 +17,7 @@ export function alterClientQuotasRoute({ controller }: Pick<AdminDependencies, '
   return route(alterClientQuotasApi, {
     guard: (guards) => guards.alterClientQuotas,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle(request) {
       const work = controller.propose('alterClientQuotas', request).then((results) =>
         alterClientQuotasResponse({

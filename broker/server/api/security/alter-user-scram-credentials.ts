@@ -19,7 +19,7 @@ export function alterUserScramCredentialsRoute({
   return route(alterUserScramCredentialsApi, {
     guard: (guards) => guards.alterUserScramCredentials,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) => {
       const upsertions = request.upsertions.map((upsertion) => {
         const { name, mechanism: code, iterations, saltedPassword } = upsertion;

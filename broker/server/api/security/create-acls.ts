@@ -23,7 +23,7 @@ export function createAclsRoute({
   return route(createAclsApi, {
     guard: (guards) => guards.createAcls(aclOf),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle(request, { access }) {
       if (access === undefined)
         return refused(request, errorCode.SECURITY_DISABLED, 'No Authorizer is configured.');

@@ -18,7 +18,7 @@ export function deleteAclsRoute({ controller }: Pick<AdminDependencies, 'control
   return route(deleteAclsApi, {
     guard: (guards) => guards.deleteAcls,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle(request, { access }) {
       if (access === undefined)
         return refused(request, errorCode.SECURITY_DISABLED, 'No Authorizer is configured.');

@@ -19,8 +19,7 @@ export function describeAclsRoute({ metadata }: Pick<AdminDependencies, 'metadat
   return route(describeAclsApi, {
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: () => 'rules',
+    cost: { kind: 'listing', subjectOf: () => 'rules' },
     handle(filter, { access }) {
       if (access === undefined)
         return describeAclsResponse({ errorCode: errorCode.SECURITY_DISABLED, errorMessage: noAuthorizer });

@@ -30,8 +30,7 @@ export function describeClientQuotasRoute({ metadata }: Pick<AdminDependencies, 
   return route(describeClientQuotasApi, {
     guard: (guards) => guards.onCluster('DescribeConfigs'),
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: () => 'quotas',
+    cost: { kind: 'listing', subjectOf: () => 'quotas' },
     handle(request) {
       const error = filterError(request);
       if (error !== undefined) return describeClientQuotasResponse({ ...error, entries: null });

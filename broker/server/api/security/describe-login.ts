@@ -16,7 +16,7 @@ export function describeLoginRoute({ staticConfigs }: Pick<AdminDependencies, 's
   return route(describeLoginApi, {
     guard: 'open',
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (_request, { connection: { principal } }) =>
       describeLoginResponse({
         principal: principalText(principal),

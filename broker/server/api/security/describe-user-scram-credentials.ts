@@ -16,8 +16,7 @@ export function describeUserScramCredentialsRoute({
   return route(describeUserScramCredentialsApi, {
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: () => 'users',
+    cost: { kind: 'listing', subjectOf: () => 'users' },
     handle: ({ users }) => {
       const known = Map.groupBy(scramCredentialsIn(metadata.image().keyed), ({ name }) => name);
       const names = users === null || users.length === 0 ? known.keys() : users.map(({ name }) => name);

@@ -15,7 +15,7 @@ export const importScramCredentialsRoute = ({
   route(importScramCredentialsApi, {
     guard: (guards) => guards.importScramCredentials,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) => {
       // The bytes of a request are views of a buffer that the connection uses again, but the metadata keeps the credentials.
       const credentials = request.credentials.map(

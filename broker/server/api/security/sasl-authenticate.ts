@@ -27,7 +27,7 @@ export const saslAuthenticateRoute = (): AnyRoute =>
   route(saslAuthenticateApi, {
     guard: 'open',
     quota: { kind: 'exempt' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: saslAuthenticate,
     // Without a response, the connection closes. So a login cannot continue after an unexpected error.
     failure: () => undefined,

@@ -13,7 +13,7 @@ export const saslHandshakeRoute = (): AnyRoute =>
   route(saslHandshakeApi, {
     guard: 'open',
     quota: { kind: 'exempt' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: ({ mechanism }, { connection, apiVersion }) =>
       connection.sasl?.handshake(mechanism, apiVersion) ??
       saslHandshakeResponse({ errorCode: errorCode.ILLEGAL_SASL_STATE }),

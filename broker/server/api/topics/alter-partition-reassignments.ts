@@ -16,7 +16,7 @@ export function alterPartitionReassignmentsRoute({
   return route(alterPartitionReassignmentsApi, {
     guard: (guards) => guards.alterPartitionReassignments,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) =>
       orRefusal(controller.propose('alterReassignments', request), (code, errorMessage) =>
         alterPartitionReassignmentsResponse({ errorCode: code, errorMessage }),

@@ -34,7 +34,7 @@ const policy: RoutePolicy<CreatePartitionsRequest, CreatePartitionsResponse> = {
       topics: request.topics.filter(({ name }) => isKept(name)),
     }),
   },
-  isWrite: false,
+  cost: { kind: 'plain' },
 };
 
 export function createPartitionsRoute({

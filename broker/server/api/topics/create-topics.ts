@@ -49,7 +49,7 @@ export function createTopicsRoute(dependencies: Dependencies): AnyRoute {
   return route(createTopicsApi, {
     guard: (guards) => guards.createTopics,
     quota,
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request, context) => createInSteps(dependencies, request, context),
     failure: (request, code) => refused(request, code, null),
   });

@@ -50,7 +50,7 @@ export function deleteTopicsRoute(
   return route(deleteTopicsApi, {
     guard: (guards) => guards.deleteTopics(deletionByIdVersion),
     quota,
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle(request, context) {
       const topics = wantedTopics(request, context.apiVersion);
       if (!configs.brokerConfig(metadata.image()).deleteTopicEnable) {

@@ -34,8 +34,10 @@ export function describeTopicPartitionsRoute(
     // The handler checks the rights while it selects the topics.
     guard: 'open',
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: () => (metadata.image().topics.partitionCount > stepsAtOnce ? 'partitions' : undefined),
+    cost: {
+      kind: 'listing',
+      subjectOf: () => (metadata.image().topics.partitionCount > stepsAtOnce ? 'partitions' : undefined),
+    },
     handle(request, context) {
       if (request.cursor !== null && (request.cursor.partitionIndex < 0 || request.cursor.topicName === '')) {
         return failure(request, errorCode.INVALID_REQUEST);

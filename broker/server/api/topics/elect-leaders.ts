@@ -19,7 +19,7 @@ export function electLeadersRoute({ controller }: Pick<AdminDependencies, 'contr
   return route(electLeadersApi, {
     guard: (guards) => guards.electLeaders,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle(request, context) {
       const topicPartitions = request.topicPartitions?.map((topic) => withCopiedTags(topic)) ?? null;
       const elected = controller.propose('electLeaders', { ...request, topicPartitions });

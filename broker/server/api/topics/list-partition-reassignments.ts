@@ -12,7 +12,7 @@ export function listPartitionReassignmentsRoute({ metadata }: Pick<AdminDependen
   return route(listPartitionReassignmentsApi, {
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: ({ topics }) =>
       listPartitionReassignmentsResponse({
         errorMessage: null,

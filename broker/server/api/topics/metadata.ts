@@ -69,7 +69,7 @@ export function metadataRoute(dependencies: Dependencies): AnyRoute {
     // The handler checks the rights while it selects the topics.
     guard: 'open',
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle(request, context) {
       if (hasTopicIds(request) && context.apiVersion < idsSinceVersion) {
         return failure(request, errorCode.INVALID_REQUEST);

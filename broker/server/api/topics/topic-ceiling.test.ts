@@ -23,7 +23,7 @@ function setUp() {
   const command = route(createTopicsApi, {
     guard: 'betweenNodes',
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle({ topics }: CreateTopicsRequest) {
       passed.push(...topics.map(({ name }) => name));
       return promise.then(() => createTopicsResponse());

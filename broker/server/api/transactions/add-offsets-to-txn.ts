@@ -28,7 +28,7 @@ export function addOffsetsToTxnRoute({
   return route(addOffsetsToTxnApi, {
     guard: (guards) => guards.addOffsetsToTxn,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     async handle({ transactionalId, producerId, producerEpoch, groupId }, { apiVersion }) {
       await topics.ensure(offsetsTopic);
       const partition = groups.partitionOf(groupId);

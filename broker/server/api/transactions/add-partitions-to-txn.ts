@@ -43,7 +43,7 @@ export function addPartitionsToTxnRoute(dependencies: TransactionDependencies): 
   return route(addPartitionsToTxnApi, {
     guard: (guards) => guards.addPartitionsToTxn(severalTransactionsVersion),
     quota: { kind: 'request', isFromBroker: (_, version) => version >= severalTransactionsVersion },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request, { apiVersion }) => addPartitionsToTxn(dependencies, request, apiVersion),
     failure: (request, code, { apiVersion }) =>
       responseOf(

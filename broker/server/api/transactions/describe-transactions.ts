@@ -33,7 +33,7 @@ export function describeTransactionsRoute({
   return route(describeTransactionsApi, {
     guard: (guards) => guards.describeTransactions,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: async ({ transactionalIds }) =>
       describeTransactionsResponse({
         transactionStates: await Promise.all([...new Set(transactionalIds)].map(describe)),

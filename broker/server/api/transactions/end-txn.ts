@@ -22,7 +22,7 @@ export function endTxnRoute({ transactions }: Pick<TransactionDependencies, 'tra
   return route(endTxnApi, {
     guard: (guards) => guards.onTransaction(),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     async handle({ transactionalId, producerId, producerEpoch, committed }, { apiVersion }) {
       const hasNextProducer = apiVersion >= nextProducerVersion;
       const coordinator = await transactions.coordinator();

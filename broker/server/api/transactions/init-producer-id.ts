@@ -40,7 +40,7 @@ export function initProducerIdRoute(dependencies: Dependencies): AnyRoute {
   return route(initProducerIdApi, {
     guard: (guards) => guards.initProducerId,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle(request, context) {
       const { transactionalId, producerId, producerEpoch } = request;
       if ((producerId === -1) !== (producerEpoch === -1) || transactionalId === '')

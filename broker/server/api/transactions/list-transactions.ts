@@ -15,8 +15,7 @@ export function listTransactionsRoute({
   return route(listTransactionsApi, {
     guard: (guards) => guards.listTransactions,
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: () => 'transactions',
+    cost: { kind: 'listing', subjectOf: () => 'transactions' },
     handle: async (request) => (await transactions.coordinator()).list(request),
     failure: (_request, code) => listTransactionsResponse({ errorCode: code }),
   });

@@ -15,7 +15,7 @@ export function writeTxnMarkersRoute(markers: TransactionMarkers): AnyRoute {
   return route(writeTxnMarkersApi, {
     guard: (guards) => guards.writeTxnMarkers,
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request) => markers.write(request),
     failure: (request, code) =>
       writeTxnMarkersResponse({

@@ -21,7 +21,7 @@ export const describeDeletedTopicsRoute = (
   route(describeDeletedTopicsApi, {
     guard: (guards) => guards.describeDeletedTopics,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: () => ({
       errorCode: errorCode.NONE,
       undeleteMs: configs.brokerConfig(metadata.image()).caudalTopicUndeleteMs,

@@ -17,7 +17,7 @@ export const purgeTopicsRoute = ({ controller }: Pick<AdminDependencies, 'contro
   route(purgeTopicsApi, {
     guard: (guards) => guards.purgeTopics,
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) =>
       orRefusal(
         controller.propose('purgeTopics', request).then((topics) => ({ topics: [...topics] })),

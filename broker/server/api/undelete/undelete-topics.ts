@@ -32,7 +32,7 @@ export const undeleteTopicsRoute = ({ controller }: Pick<AdminDependencies, 'con
   route(undeleteTopicsApi, {
     guard: (guards) => guards.undeleteTopics,
     quota,
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) =>
       orRefusal(
         controller

@@ -29,7 +29,7 @@ export const alterShareGroupOffsetsRoute = (dependencies: ShareGroupDependencies
   route(alterShareGroupOffsetsApi, {
     guard: alterShareGroupOffsetsGuard,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request) => alter(dependencies, request),
     failure: (_request, code) => response({ errorCode: code }),
   });

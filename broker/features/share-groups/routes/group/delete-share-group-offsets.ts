@@ -21,7 +21,7 @@ export const deleteShareGroupOffsetsRoute = ({
   route(deleteShareGroupOffsetsApi, {
     guard: deleteShareGroupOffsetsGuard,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     async handle({ groupId, topics }) {
       if (!hasShareGroups(image().features)) return response({ errorCode: errorCode.UNSUPPORTED_VERSION });
       if (groupId === '') return response({ errorCode: errorCode.INVALID_GROUP_ID });

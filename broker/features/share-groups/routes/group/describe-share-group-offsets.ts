@@ -36,8 +36,7 @@ export const describeShareGroupOffsetsRoute = (dependencies: ShareGroupDependenc
   route(describeShareGroupOffsetsApi, {
     guard: (guards) => describeShareGroupOffsetsGuard(guards, withoutOffset),
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: ({ groups }) => groups[0]?.groupId,
+    cost: { kind: 'listing', subjectOf: ({ groups }) => groups[0]?.groupId },
     async handle(request, { apiVersion }) {
       const groups = await dependencies.groups.inTurns(request.groups, (group) =>
         describe(dependencies, group, apiVersion >= lagVersion),

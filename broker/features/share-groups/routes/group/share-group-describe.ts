@@ -25,8 +25,7 @@ export function shareGroupDescribeRoute({ groups: host, image }: ShareGroupDepen
   return route(shareGroupDescribeApi, {
     guard: (guards) => shareGroupDescribeGuard(guards, failed),
     quota: { kind: 'request' },
-    isWrite: false,
-    listingOf: ({ groupIds }) => groupIds[0],
+    cost: { kind: 'listing', subjectOf: ({ groupIds }) => groupIds[0] },
     async handle({ groupIds, includeAuthorizedOperations }, { access }) {
       const groups = await host.inTurns(groupIds, describe);
       return shareGroupDescribeResponse({

@@ -23,7 +23,7 @@ export function shareGroupHeartbeatRoute({
   return route(shareGroupHeartbeatApi, {
     guard: (guards) => guards.groupHeartbeat(),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     async handle(request, { clientId, connection, access }) {
       if (!hasShareGroups(image().features)) return response({ errorCode: errorCode.UNSUPPORTED_VERSION });
       if (request.groupId === '')

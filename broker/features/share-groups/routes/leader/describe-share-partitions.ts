@@ -12,7 +12,7 @@ export const describeSharePartitionsRoute = (withRequests: WithShareRequests): A
   route(describeSharePartitionsApi, {
     guard: (guards) => guards.onGroup('Describe'),
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'plain' },
     handle: (request, context) => withRequests((requests) => requests.describe(request, context)),
     failure: (_, errorCode) => describeSharePartitionsResponse({ errorCode }),
   });

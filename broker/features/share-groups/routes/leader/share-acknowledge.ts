@@ -17,7 +17,7 @@ export const shareAcknowledgeRoute = (withRequests: WithShareRequests): AnyRoute
   route(shareAcknowledgeApi, {
     guard: shareMemberGuard,
     quota: { kind: 'request' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     handle: (request, context) => withRequests((requests) => requests.acknowledge(request, context)),
     failure: (_, errorCode) => shareAcknowledgeResponse({ errorCode }),
   });

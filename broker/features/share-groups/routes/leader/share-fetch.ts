@@ -34,7 +34,7 @@ export const shareFetchRoute = (withRequests: WithShareRequests): AnyRoute =>
       },
       bytesOf: recordBytesOf,
     },
-    isWrite: false,
+    cost: { kind: 'fetch' },
     handle: (request, context) => withRequests((requests) => requests.shareFetch(request, context)),
     failure: (_, errorCode) => shareFetchResponse({ errorCode }),
   });

@@ -21,7 +21,7 @@ export function stateRoute<Name extends StateApiName>(name: Name, host: StateDep
   return route<StateRequest<Name>, StateResults<Name>>(stateApis[name], {
     guard: 'betweenNodes',
     quota: { kind: 'betweenNodes' },
-    isWrite: false,
+    cost: { kind: 'urgent' },
     // A request has only one group. Those of other groups must not wait for its commit.
     overlaps: true,
     async handle({ groupId, topics: received }) {

@@ -1,0 +1,92 @@
+// The window follows the disk.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MonotonicMs } from '../../common/base/brand.ts';
+import { DiskBacklog } from './disk-backlog.ts';
+
+const mib = 1 << 20;
+
+class Bench {
+  nowMs = 0;
+  unsyncedBytes = 0;
+  readonly backlog = new DiskBacklog({
+    clock: { monotonic: () => this.nowMs as MonotonicMs },
+    unsyncedBytes: () => this.unsyncedBytes,
+    bytesMax: () => 32 * mib,
+  });
+
+  append(bytes: number): void {
+    this.backlog.measure(() => {
+      this.unsyncedBytes += bytes;
+      return bytes;
+    });
+  }
+
+  syncAfter(ms: number): void {
+    this.nowMs += ms;
+    this.unsyncedBytes = 0;
+    this.backlog.onSynced();
+  }
+
+  /** Writes whole windows for three seconds. Returns the last window. */
+  fill(bytesPerMs: number): number {
+    for (const until = this.nowMs + 3_000; this.nowMs < until; ) {
+      const bytes = Math.ceil(this.backlog.windowBytes);
+      this.append(bytes);
+      this.syncAfter(bytes / bytesPerMs);
+    }
+    return this.backlog.windowBytes;
+  }
+}
+
+const assertNear = (bytes: number, expected: number): void =>
+  assert.ok(Math.abs(bytes / expected - 1) < 0.1, `${bytes} bytes, not ${expected}`);
+
+test('the window is the work of 25 ms, also after the disk has changed its speed', () => {
+  const bench = new Bench();
+  assertNear(bench.fill(40_000), 1_000_000);
+  assert.equal(bench.fill(2_000_000), 16 * mib);
+  assertNear(bench.fill(20_000), 500_000);
+});
+
+test('the window recovers from a stall', () => {
+  const bench = new Bench();
+  bench.fill(40_000);
+  bench.append(mib);
+  bench.syncAfter(600_000);
+  assertNear(bench.fill(40_000), 1_000_000);
+});
+
+test('slow syncs enlarge the window only until the disk shows a faster one', () => {
+  const bench = new Bench();
+  bench.fill(40_000);
+  const smallWrite = (ms: number): void => {
+    bench.append(100);
+    bench.syncAfter(ms);
+  };
+  for (const ms of [100, 100, 100]) smallWrite(ms);
+  assertNear(bench.backlog.windowBytes, 12_000_000);
+  smallWrite(2);
+  assertNear(bench.backlog.windowBytes, 1_000_000);
+});
+
+test('a follower fetches more over a distant link, and less while others fill the disk', () => {
+  const bench = new Bench();
+  bench.fill(40_000);
+  assertNear(bench.backlog.fetchBytes(1), 1_000_000);
+  assertNear(bench.backlog.fetchBytes(30), 4_800_000);
+  bench.append(5 * mib);
+  assertNear(bench.backlog.fetchBytes(1), 250_000);
+});
+
+test('a disk has stalled when a write has waited a second without progress, however long it was idle before', () => {
+  const bench = new Bench();
+  bench.nowMs = 60_000;
+  bench.append(mib);
+  assert.equal(bench.backlog.hasStalled(), false);
+  bench.nowMs += 1_000;
+  assert.equal(bench.backlog.hasStalled(), true);
+  bench.syncAfter(1);
+  assert.equal(bench.backlog.hasStalled(), false);
+});

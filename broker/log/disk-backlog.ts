@@ -1,0 +1,148 @@
+// Measures how fast the disk takes appended bytes, and tells how many may wait for it. A small write waits behind all of them.
+//
+// The measure is the round: the time until all bytes that wait at its start are durable. The next round then begins.
+// The window is what the disk writes in 25 ms: 1 MB at 40 MB/s. Slow syncs get a longer time, or their groups would be too small.
+
+import type { Clock } from '../../common/port/clock.ts';
+
+const targetMs = 25;
+const windowBytesMin = 128 << 10;
+/** Such a round shows how long one sync takes. */
+const smallRoundBytes = 2 * windowBytesMin;
+/** After this time of work, a round counts half for the rate. It spans the bursts and pauses of a throttled volume. */
+const halfLifeMs = 200;
+/** Without progress for this time, the disk is stalled or full. Writes then need an answer more than a short queue. */
+const stalledMs = 1_000;
+
+export interface BacklogOptions {
+  readonly clock: Pick<Clock, 'monotonic'>;
+  /** The written bytes that are not durable yet. */
+  readonly unsyncedBytes: () => number;
+  /** The memory for bytes that wait. */
+  readonly bytesMax: () => number;
+}
+
+interface Round {
+  readonly beganAt: number;
+  /** The values of `#doneBytes` at its start and at its end. */
+  readonly from: number;
+  readonly to: number;
+  /** False if the page cache has taken all its bytes, as with `flush.mode=replicated`. */
+  readonly hasSync: boolean;
+}
+
+export class DiskBacklog {
+  /** The number of rounds that have ended. */
+  rounds = 0;
+  /** Called when fewer bytes may be waiting. */
+  onProgress: () => void = () => undefined;
+  readonly #options: BacklogOptions;
+  #round: Round | undefined;
+  #writtenBytes = 0;
+  /** The first call of `hasStalled` since the last progress. */
+  #askedAt: number | undefined;
+  /** Recent work. Its start is a guess. */
+  #work = { bytes: 2 << 20, ms: targetMs };
+  #syncMs = 0;
+  #smallRoundsMs: readonly [number, number] = [0, 0];
+  /** The start of the write that is in flight. */
+  #writeBeganAt = 0;
+
+  constructor(options: BacklogOptions) {
+    this.#options = options;
+  }
+
+  get bytesMax(): number {
+    return this.#options.bytesMax();
+  }
+
+  /** The bytes that should wait at most. */
+  get windowBytes(): number {
+    return this.#bytesIn(Math.max(targetMs, 3 * this.#syncMs));
+  }
+
+  /**
+   * The bytes that a follower should fetch at once. It does not fetch while it writes. So if a fetch takes long, as over a distant link,
+   * it must bring more, or the disk would be idle.
+   */
+  fetchBytes(fetchMs: number): number {
+    const { windowBytes } = this;
+    const bytes = Math.max(windowBytes, this.#bytesIn(4 * fetchMs));
+    // The followers of many leaders share the disk.
+    return Math.ceil(Math.max(bytes / 4, Math.min(bytes, 2 * bytes - this.#options.unsyncedBytes())));
+  }
+
+  /** Call it repeatedly while a write waits. */
+  hasStalled(): boolean {
+    const now = this.#options.clock.monotonic();
+    return now - (this.#askedAt ??= now) >= stalledMs;
+  }
+
+  /** `write` hands appended batches to the disk, and returns their size. */
+  measure(write: () => number): void {
+    if (this.#round !== undefined) {
+      this.#writtenBytes += write();
+      return this.onProgress();
+    }
+    const beganAt = this.#options.clock.monotonic();
+    const from = this.#doneBytes;
+    this.#writtenBytes += write();
+    this.#begin(beganAt, from);
+    if (this.#doneBytes >= this.#writtenBytes) this.onSynced();
+    else this.onProgress();
+  }
+
+  /** Call it when bytes have become durable. */
+  onSynced(): void {
+    this.#askedAt = undefined;
+    const round = this.#round;
+    if (round !== undefined) {
+      const now = this.#options.clock.monotonic();
+      // A busy disk has no small rounds. But no write is faster than one sync.
+      if (round.hasSync) this.#syncMs = Math.min(this.#syncMs, now - this.#writeBeganAt);
+      this.#writeBeganAt = now;
+      if (this.#doneBytes >= round.to) this.#end(round, now);
+    }
+    this.onProgress();
+  }
+
+  get #doneBytes(): number {
+    return this.#writtenBytes - this.#options.unsyncedBytes();
+  }
+
+  #bytesIn(ms: number): number {
+    return Math.max(windowBytesMin, Math.min(this.bytesMax / 2, (ms * this.#work.bytes) / this.#work.ms));
+  }
+
+  #begin(beganAt: number, from: number): void {
+    this.#round = { beganAt, from, to: this.#writtenBytes, hasSync: this.#options.unsyncedBytes() > 0 };
+    this.#writeBeganAt = beganAt;
+  }
+
+  #end({ beganAt, from, hasSync }: Round, now: number): void {
+    const ms = now - beganAt;
+    const bytes = this.#doneBytes - from;
+    if (hasSync && bytes <= smallRoundBytes) this.#learnSyncTime(ms);
+    if (bytes >= windowBytesMin) this.#learnRate(bytes, ms);
+    this.rounds++;
+    this.#round = undefined;
+    if (this.#options.unsyncedBytes() > 0) this.#begin(now, this.#doneBytes);
+  }
+
+  /** The shortest of three counts, because a sync behind a checkpoint is not typical. */
+  #learnSyncTime(ms: number): void {
+    const [older, newer] = this.#smallRoundsMs;
+    this.#syncMs = Math.min(older, newer, ms);
+    this.#smallRoundsMs = [newer, ms];
+  }
+
+  /** The bounds let the average forget a very fast or a very slow round soon. */
+  #learnRate(bytes: number, ms: number): void {
+    const work = this.#work;
+    const fastestMs = (targetMs * bytes) / this.bytesMax;
+    const boundedMs = Math.max(fastestMs, Math.min(ms, stalledMs));
+    const kept = 0.5 ** (boundedMs / halfLifeMs);
+    work.bytes = kept * work.bytes + bytes;
+    work.ms = kept * work.ms + boundedMs;
+  }
+}

@@ -1,0 +1,98 @@
+/** A backfill at full speed on slow disks. The times are simulated, and only what the clients saw is judged. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PeerConnection } from '../../../common/peer/peer-connection.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
+import { produceOf } from '../../support/wire/requests.ts';
+import { ScriptedCluster } from '../scenario/scripted-cluster.ts';
+import { brokerPort } from '../world/sim-broker.ts';
+import { rawClientAt } from '../world/sim-request.ts';
+
+const partitions = 12;
+const batchOfBytes = (bytes: number): Uint8Array =>
+  batchOf([record(new Uint8Array(bytes), { timestamp: -1 })]);
+const large = batchOfBytes(100_000);
+const small = batchOfBytes(100);
+const measuredMs = 1_500;
+
+interface Backfill {
+  readonly replicas: readonly number[];
+  readonly acks: number;
+  readonly warmUpMs?: number;
+  /** Of each disk, by the ID of its broker. */
+  readonly disks: Readonly<Record<number, { readonly bytesPerMs?: number; readonly flushMs?: number }>>;
+}
+
+/** Broker 1 leads. The backfill has four connections with 16 requests in flight each. */
+function run({ replicas, acks, disks, warmUpMs = 1_000 }: Backfill): Promise<{ slowestMs: number; bytesPerMs: number }> {
+  const cluster = new ScriptedCluster(1);
+  const { world } = cluster;
+  const { ports } = world.machine('10.9.0.1');
+  const host = cluster.machine(1).address;
+  const client = rawClientAt(ports, host, 60_000);
+  const connect = (name: string) =>
+    PeerConnection.open(ports, { host, port: brokerPort, timeoutMs: 1_000 }, name);
+  return world.run(async () => {
+    await cluster.startAll();
+    await client.createTopic('large', { replicas: Array.from({ length: partitions }, () => [...replicas]) });
+    await client.createTopic('small', { replicas: [[...replicas]] });
+    for (const [id, disk] of Object.entries(disks)) Object.assign(cluster.machine(Number(id)).device, disk);
+    const from = cluster.nowMs + warmUpMs;
+    const until = from + measuredMs;
+    const counts = { sent: 0, measured: 0 };
+    const write = async (
+      connection: PeerConnection,
+      request: ReturnType<typeof produceOf>,
+    ): Promise<void> => {
+      const { responses } = await connection.ask(produceApi, request, 60_000, 9);
+      assert.equal(responses[0]!.partitionResponses[0]!.errorCode, 0, cluster.warnings.join('\n'));
+    };
+    const fill = async (connection: PeerConnection): Promise<void> => {
+      while (cluster.nowMs < until) {
+        await write(connection, produceOf('large', large, { acks, partition: counts.sent++ % partitions }));
+        if (cluster.nowMs > from && cluster.nowMs <= until) counts.measured++;
+      }
+    };
+    const connections = await Promise.all([1, 2, 3, 4].map(() => connect('backfill')));
+    const backfill = Promise.all(connections.flatMap((one) => Array.from({ length: 16 }, () => fill(one))));
+    const own = await connect('shop');
+    let slowestMs = 0;
+    await world.sleep(warmUpMs);
+    while (cluster.nowMs < until) {
+      const sentAt = cluster.nowMs;
+      await write(own, produceOf('small', small));
+      slowestMs = Math.max(slowestMs, cluster.nowMs - sentAt);
+      await world.sleep(37);
+    }
+    await backfill;
+    for (const id of [1, 2, 3]) cluster.machine(id).device.cure();
+    await world.sleep(2_000);
+    let stored = 0;
+    for (let partition = 0; partition < partitions; partition++)
+      stored += await client.highWatermark('large', partition);
+    assert.equal(stored, counts.sent);
+    return { slowestMs, bytesPerMs: (counts.measured * large.length) / measuredMs };
+  });
+}
+
+/** 6 MB/s. The requests that the backfill has in flight take this disk a second. */
+const slow = { bytesPerMs: 6_000 };
+
+for (const [title, backfill] of Object.entries<Backfill>({
+  'one replica': { replicas: [1], acks: -1, disks: { 1: slow } },
+  'three replicas': { replicas: [1, 2, 3], acks: -1, disks: { 1: slow, 2: slow, 3: slow } },
+  'a follower that is slower than its leader': { replicas: [1, 2], acks: -1, disks: { 2: slow } },
+  'acks=1': { replicas: [1, 2, 3], acks: 1, disks: { 1: slow, 2: slow, 3: slow } },
+}))
+  test(`small writes pass a backfill, which keeps its rate: ${title}`, async (t) => {
+    const { slowestMs, bytesPerMs } = await run(backfill);
+    t.diagnostic(`${slowestMs} ms, ${bytesPerMs} bytes/ms`);
+    assert.ok(slowestMs < 250, `a small write took ${slowestMs} ms`);
+    assert.ok(bytesPerMs > 0.75 * slow.bytesPerMs, `the backfill wrote ${bytesPerMs} bytes a millisecond`);
+  });
+
+test('a backfill fills whole write groups on a disk whose syncs take long', async () => {
+  const { bytesPerMs } = await run({ replicas: [1], acks: -1, disks: { 1: { flushMs: 80 } }, warmUpMs: 3_000 });
+  assert.ok(bytesPerMs > (0.85 * 1_000_000) / 80, `the backfill wrote ${bytesPerMs} bytes a millisecond`);
+});
