@@ -5,6 +5,7 @@ import { agedStarts } from './aged/starts.ts';
 import type { Experiment } from './experiment.ts';
 import { fleetOnOwnClusters, fleetOnSharedClusters } from './fleet/rows.ts';
 import type { Options } from './options.ts';
+import { backfills } from './overload/backfill.ts';
 import { accidents } from './rows/accidents.ts';
 import { catchUp } from './rows/catch-up.ts';
 import { failover } from './rows/failover.ts';
@@ -37,6 +38,7 @@ export const experiments: readonly Experiment[] = [
   powerCut,
   sickBroker,
   accidents,
+  backfills,
 ].flat();
 
 /** Applies the options ROWS and ONLY. */

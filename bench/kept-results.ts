@@ -1,5 +1,5 @@
 /**
- * Stores the results of Apache Kafka against Caudal in bench/results.json. All of them are from one machine and one commit.
+ * Stores the results of Apache Kafka against Caudal in bench/results.json. All of them are from one machine, and each names its commit.
  *
  * The report takes only figures from there. Descriptions, targets and limits come from the code of the rows.
  */
@@ -42,18 +42,17 @@ const warmedBy = [
   { row: 17, earlier: 8 },
 ];
 
-/** A full run replaces the stored results. Single rows join them only on the same machine and commit. */
+/** A full run replaces the stored results. Single rows join them only on the same machine. */
 export function storageOf(
   { sides, share, rows, only }: Options,
   stored: StoredResults,
-  { machine, commit }: { machine: readonly string[]; commit: string },
+  machine: readonly string[],
 ): 'replace' | 'join' | 'scratch' {
   if (sides.theirs !== committedSides.theirs || sides.ours !== committedSides.ours || share < 1)
     return 'scratch';
   if (rows === undefined && only === undefined) return 'replace';
   if (warmedBy.some(({ row, earlier }) => rows?.has(row) === true && !rows.has(earlier))) return 'scratch';
-  const isSameMachine = stored.machine.join() === machine.join();
-  return isSameMachine && stored.results.every((result) => result.commit === commit) ? 'join' : 'scratch';
+  return stored.machine.join() === machine.join() ? 'join' : 'scratch';
 }
 
 /** `fresh` replaces an earlier result of its experiment. */

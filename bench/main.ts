@@ -6,7 +6,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { compareBuilds } from './builds/compare.ts';
+import { compareBuilds, runAlone } from './builds/compare.ts';
 import { experiments, selected } from './experiments.ts';
 import { figure, hasLead, leadOf } from './figures.ts';
 import {
@@ -111,7 +111,7 @@ function workOnOwnDisk(): void {
 async function measureAndStore(options: Options): Promise<void> {
   const machine = await machineFacts();
   const stored = await readKept();
-  const storage = storageOf(options, stored, { machine, commit: await productCommit() });
+  const storage = storageOf(options, stored, machine);
   const report = join(scratchFolder, 'report.md');
   progress(`results go to ${report}, ${storage === 'scratch' ? 'but not' : 'and'} to bench/results.json`);
   let kept: StoredResults = storage === 'join' ? stored : { machine, results: [] };
@@ -147,6 +147,7 @@ if (import.meta.main) {
   if (load > busyLoad) {
     progress(`the machine is busy (load ${load}): other processes distort the figures`);
   }
-  if (options.builds === undefined) await measureAndStore(options);
+  if (options.alone !== undefined) await runAlone(options.alone, options, console.log);
+  else if (options.builds === undefined) await measureAndStore(options);
   else if ((await compareBuilds(options.builds, options, console.log)).length > 0) process.exitCode = 1;
 }

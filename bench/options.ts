@@ -14,6 +14,10 @@
  * - AFTER=../new: a built checkout; default: this one
  * - BEFORE_SET='a=1 b=2', AFTER_SET: broker settings of one side
  * - BEFORE_LEVELS=feature=1, AFTER_LEVELS: feature levels of one side
+ *
+ * One run of one side has the same defaults, and stores nothing either:
+ * - ALONE=kafka, or ALONE=. for a built checkout
+ * - ALONE_SET, ALONE_LEVELS: settings and feature levels of that checkout
  */
 import type { PeerName } from '../test/support/peer.ts';
 import { root } from '../test/support/repository.ts';
@@ -31,6 +35,8 @@ export interface ComparedBuilds {
 export interface Options {
   /** Undefined: the run compares `sides`. */
   readonly builds?: ComparedBuilds;
+  /** The only side of the run. */
+  readonly alone?: BuildOptions | 'kafka';
   /** Undefined: all rows. */
   readonly rows?: ReadonlySet<number>;
   /** Undefined: all experiments of the rows. */
@@ -44,7 +50,19 @@ export interface Options {
 }
 
 const ofBuilds = ['BEFORE', 'AFTER', 'BEFORE_SET', 'AFTER_SET', 'BEFORE_LEVELS', 'AFTER_LEVELS'] as const;
-const known = ['ROWS', 'ONLY', 'PAIRS', 'SECONDS', 'BYTES', 'WARM', 'SHARE', 'SIDES', ...ofBuilds] as const;
+const ofAlone = ['ALONE', 'ALONE_SET', 'ALONE_LEVELS'] as const;
+const known = [
+  'ROWS',
+  'ONLY',
+  'PAIRS',
+  'SECONDS',
+  'BYTES',
+  'WARM',
+  'SHARE',
+  'SIDES',
+  ...ofBuilds,
+  ...ofAlone,
+] as const;
 type Name = (typeof known)[number];
 const assignment = /^([^=]+)=(.*)$/;
 
@@ -74,14 +92,17 @@ export function parseOptions(
   const only = values.get('ONLY')?.split(',');
   const [theirs, ours] = (values.get('SIDES') ?? 'kafka,caudal').split(',');
   const builds = buildsOf(values);
+  const alone = aloneOf(values);
+  const isBrief = builds !== undefined || alone !== undefined;
   return {
     ...(builds === undefined ? {} : { builds }),
+    ...(alone === undefined ? {} : { alone }),
     ...(rows === undefined ? {} : { rows: new Set(rows) }),
     ...(only === undefined ? {} : { only }),
     pairs: positive('PAIRS', values.get('PAIRS') ?? '3'),
-    seconds: positive('SECONDS', values.get('SECONDS') ?? (builds === undefined ? '2' : '1')),
+    seconds: positive('SECONDS', values.get('SECONDS') ?? (isBrief ? '1' : '2')),
     bytesMax: positive('BYTES', values.get('BYTES') ?? '1.5e9'),
-    warmSeconds: positive('WARM', values.get('WARM') ?? (builds === undefined ? '30' : '2')),
+    warmSeconds: positive('WARM', values.get('WARM') ?? (isBrief ? '2' : '30')),
     share: Math.min(1, positive('SHARE', values.get('SHARE') ?? '1')),
     sides: { theirs: peerName(theirs), ours: peerName(ours) },
   };
@@ -93,6 +114,19 @@ function buildsOf(values: ReadonlyMap<Name, string>): ComparedBuilds | undefined
     if (stray !== undefined) throw new Error(`${stray} needs BEFORE; BEFORE=. is this checkout`);
     return undefined;
   }
+  return { before: buildOf(values, 'BEFORE'), after: buildOf(values, 'AFTER') };
+}
+
+function aloneOf(values: ReadonlyMap<Name, string>): Options['alone'] {
+  const alone = values.get('ALONE');
+  if (alone !== undefined && values.has('BEFORE')) throw new Error('ALONE and BEFORE exclude each other');
+  if (alone !== undefined && alone !== 'kafka') return buildOf(values, 'ALONE');
+  if (values.has('ALONE_SET') || values.has('ALONE_LEVELS'))
+    throw new Error('ALONE_SET and ALONE_LEVELS need a checkout; ALONE=. is this one');
+  return alone;
+}
+
+function buildOf(values: ReadonlyMap<Name, string>, side: 'BEFORE' | 'AFTER' | 'ALONE'): BuildOptions {
   const assignments = (option: Name): Record<string, string> =>
     Object.fromEntries(
       (values.get(option)?.match(/\S+/g) ?? []).map((text) => {
@@ -102,12 +136,11 @@ function buildsOf(values: ReadonlyMap<Name, string>): ComparedBuilds | undefined
         return [name, value];
       }),
     );
-  const build = (side: 'BEFORE' | 'AFTER'): BuildOptions => ({
+  return {
     checkout: values.get(side) ?? root,
     settings: assignments(`${side}_SET`),
     levels: assignments(`${side}_LEVELS`),
-  });
-  return { before: build('BEFORE'), after: build('AFTER') };
+  };
 }
 
 function positive(name: Name, text: string): number {

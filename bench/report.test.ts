@@ -1,8 +1,8 @@
-/** Tests that the report has one machine and commit, explains weak figures, and takes metric names and targets from the code. */
+/** Tests that the report has one machine, explains weak figures, and takes metric names and targets from the code. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { experiments } from './experiments.ts';
-import { readKept, reportOf, shownResults, storageOf } from './kept-results.ts';
+import { readKept, reportOf, shownResults, storageOf, withResult } from './kept-results.ts';
 import { parseOptions } from './options.ts';
 import type { ExperimentResult } from './pair-runner.ts';
 import { isReached, needsCause, renderReport } from './report.ts';
@@ -15,13 +15,32 @@ test('every measure has a unique key', () => {
   assert.deepEqual([...new Set(keys)], keys);
 });
 
-test('each experiment has a stored result, and all are from one machine and one commit', async () => {
+test('each stored result belongs to an experiment, and all are from one machine', async () => {
   const { results } = await readKept();
+  const known = new Set(experiments.map(({ name }) => name));
   assert.deepEqual(
-    results.map(({ name }) => name).toSorted(),
-    experiments.map(({ name }) => name).toSorted(),
+    results.map(({ name }) => name).filter((name) => !known.has(name)),
+    [],
   );
-  assert.equal(new Set(results.map(({ processor, commit }) => `${processor} ${commit}`)).size, 1);
+  assert.equal(new Set(results.map(({ processor }) => processor)).size, 1);
+});
+
+test('an experiment without a result has its method in the report, and no figure', () => {
+  const report = reportOf(sides, { machine: [], results: [] });
+  assert.equal(report.match(/^\*\*Method:.*\n\n\*Not measured\.\*$/gm)?.length, experiments.length);
+  assert.doesNotMatch(report, /^\|/m);
+});
+
+test('a new result keeps the others, and each names its own commit', async () => {
+  const kept = await readKept();
+  const [first, ...others] = kept.results;
+  const joined = withResult(kept, { ...first!, commit: 'new' });
+  assert.deepEqual(joined.results.slice(1), others);
+  const commits = Array.from(
+    reportOf(sides, joined).matchAll(/^\*\d.*, at commit (\w+)\./gm),
+    ([, commit]) => commit!,
+  );
+  assert.deepEqual(commits.toSorted(), ['new', ...others.map(({ commit }) => commit)].toSorted());
 });
 
 test('a figure has a cause if Kafka leads in it, or if it is beyond its target', async () => {
@@ -50,18 +69,17 @@ test('the report takes descriptions and targets from the rows in the code, not f
   assert.equal(reportOf(sides, stale), reportOf(sides, kept));
 });
 
-test('single rows join the stored results only on the same machine and commit', () => {
+test('single rows join the stored results only on the same machine', () => {
   const stored = { machine: ['here'], results: [{ commit: 'old' } as ExperimentResult] };
-  const storage = (machine: string, commit: string, ...args: string[]): string =>
-    storageOf(parseOptions(args, {}), stored, { machine: [machine], commit });
-  assert.equal(storage('here', 'old', 'ROWS=5'), 'join');
-  assert.equal(storage('here', 'old', 'ROWS=1,2'), 'join');
-  assert.equal(storage('here', 'old', 'ROWS=2'), 'scratch');
-  assert.equal(storage('here', 'new', 'ROWS=5'), 'scratch');
-  assert.equal(storage('there', 'old', 'ONLY=ten'), 'scratch');
-  assert.equal(storage('there', 'new'), 'replace');
-  assert.equal(storage('here', 'old', 'SHARE=0.1'), 'scratch');
-  assert.equal(storage('here', 'old', 'SIDES=caudal,caudal'), 'scratch');
+  const storage = (machine: string, ...args: string[]): string =>
+    storageOf(parseOptions(args, {}), stored, [machine]);
+  assert.equal(storage('here', 'ROWS=5'), 'join');
+  assert.equal(storage('here', 'ROWS=1,2'), 'join');
+  assert.equal(storage('here', 'ROWS=2'), 'scratch');
+  assert.equal(storage('there', 'ONLY=ten'), 'scratch');
+  assert.equal(storage('there'), 'replace');
+  assert.equal(storage('here', 'SHARE=0.1'), 'scratch');
+  assert.equal(storage('here', 'SIDES=caudal,caudal'), 'scratch');
 });
 
 test('a target counts the quotient of the medians, as the factor does', () => {

@@ -67,12 +67,12 @@ function methodOf(experiment: ExperimentResult): string {
 }
 
 function conditionsOf(experiment: ExperimentResult): string {
-  const { pairs, warmUpRuns, clientCpu } = experiment;
+  const { pairs, warmUpRuns, clientCpu, commit } = experiment;
   const runs = `${pairs} ${isCompared(experiment) ? 'pair' : 'run'}${pairs === 1 ? '' : 's'}`;
   const warmUp = warmUpRuns === undefined ? '' : ` after ${warmUpRuns} to warm up`;
   const counted = isCompared(experiment) ? `${runs}${warmUp}` : runs;
   const isClientBound = Math.max(clientCpu?.theirs ?? 0, clientCpu?.ours ?? 0) >= clientBoundCpu;
-  return `${counted}.${isClientBound ? ' The client was the limit.' : ''}`;
+  return `${counted}, at commit ${commit}.${isClientBound ? ' The client was the limit.' : ''}`;
 }
 
 /** A column that would be empty is left out. */

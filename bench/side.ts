@@ -4,7 +4,7 @@
  * Experiments use only this class, so the benchmark can be tested with the same kind of broker on both sides. Each side has at most
  * one long-lived, warmed-up broker, and one such cluster of three brokers. Experiments that need a new process start their own.
  */
-import { caudalCommand, startCaudal, thisMachine } from '../test/support/caudal.ts';
+import { type BrokerHost, caudalCommand, startCaudal, thisMachine } from '../test/support/caudal.ts';
 import { CaudalCluster } from '../test/support/caudal-cluster.ts';
 import { KafkaCluster } from '../test/support/programs/kafka-cluster.ts';
 import { startKafka } from '../test/support/programs/kafka-peer.ts';
@@ -38,6 +38,12 @@ export interface BrokerOptions {
   readonly settings?: Readonly<Record<string, string>>;
   /** The data folder of a single broker of Caudal. Default: a temporary one. */
   readonly dataFolder?: string;
+}
+
+interface FreshClusterOptions extends Pick<BrokerOptions, 'settings'> {
+  /** Default: temporary ones. */
+  readonly dataFolders?: readonly string[];
+  readonly hostOf?: (id: number) => BrokerHost;
 }
 
 /** A build of Caudal in a comparison of two builds. */
@@ -140,33 +146,35 @@ export class Side {
     return this.#fleetCluster;
   }
 
-  /** Starts three brokers, each of them also a controller. `dataFolders` are only for Caudal. */
+  /** Starts three brokers, each of them also a controller. */
   async freshFleetCluster(
     owned: AsyncDisposableStack,
-    options: Pick<BrokerOptions, 'settings'> & { readonly dataFolders?: readonly string[] } = {},
+    options: FreshClusterOptions = {},
   ): Promise<FleetCluster> {
+    const { dataFolders, hostOf = () => thisMachine } = options;
+    const folders = dataFolders && { dataFolderOf: (id: number) => dataFolders[id - 1]! };
     const folder = owned.adopt(await temporaryFolder('fleet'), removeFolder);
     const secure = await secureListeners(clusterSize, folder);
     const settings = { ...secure.settings, ...this.#settings(options) };
     const own = async (peers: ReadonlyMap<number, Peer>): Promise<BrokerCluster> =>
       owned.adopt(await this.#clusterOf(peers), (cluster) => cluster.remove());
     if (this.kind === 'kafka') {
-      const kafka = { jvmFlags: kafkaJvmFlags, settings, secondListeners: secure.addresses };
+      const kafka = {
+        jvmFlags: kafkaJvmFlags,
+        settings,
+        secondListeners: secure.addresses,
+        hostOf,
+        ...folders,
+      };
       const { brokers } = await KafkaCluster.start(clusterSize, kafka);
       return { cluster: await own(brokers), secure, probe: undefined };
     }
     const probe = new BrokerProbe(folder);
-    const { dataFolders } = options;
-    const caudal = await CaudalCluster.start(
-      clusterSize,
-      { ...settings, ...fixedPlacement },
-      () => thisMachine,
-      {
-        program: [...probe.within, ...this.#program],
-        argsOf: (id) => ['--listener', secure.addresses[id - 1]!],
-        ...(dataFolders && { dataFolderOf: (id) => dataFolders[id - 1]! }),
-      },
-    );
+    const caudal = await CaudalCluster.start(clusterSize, { ...settings, ...fixedPlacement }, hostOf, {
+      program: [...probe.within, ...this.#program],
+      argsOf: (id) => ['--listener', secure.addresses[id - 1]!],
+      ...folders,
+    });
     owned.defer(() => caudal.remove());
     return { cluster: await own(caudal.brokers), secure, probe };
   }

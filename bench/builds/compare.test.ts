@@ -37,6 +37,14 @@ test('a setting goes to one side, and is refused in a comparison with Kafka', ()
   assert.throws(() => parseOptions(['BEFORE=.', 'AFTER_SET=a'], {}), /expected name=value/);
 });
 
+test('a run of one side takes Kafka, or a checkout with its settings', () => {
+  assert.equal(parseOptions(['ALONE=kafka'], {}).alone, 'kafka');
+  const alone = { checkout: 'old', settings: { a: '1' }, levels: {} };
+  assert.deepEqual(parseOptions(['ALONE=old', 'ALONE_SET=a=1'], {}).alone, alone);
+  assert.throws(() => parseOptions(['ALONE=kafka', 'ALONE_SET=a=1'], {}), /need a checkout/);
+  assert.throws(() => parseOptions(['ALONE=.', 'BEFORE=.'], {}), /exclude each other/);
+});
+
 test('a row that starts its brokers by itself is refused', async () => {
   const options = parseOptions(['BEFORE=.', 'ROWS=20'], {});
   await assert.rejects(compareBuilds(options.builds!, options, assert.fail), /has no row 20/);

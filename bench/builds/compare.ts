@@ -1,19 +1,22 @@
 /**
  * `make bench BEFORE=…`: compares two builds of Caudal, or two settings of one build, in alternating runs.
+ * `make bench ALONE=…` runs one side once.
  *
  * Invariant: the results are only printed. They never replace a stored comparison with Kafka.
  */
 import { join, resolve } from 'node:path';
 import { removeFolder, temporaryFolder } from '../../test/support/process.ts';
+import type { Broker } from '../broker.ts';
 import type { Experiment, Measure, Reading } from '../experiment.ts';
 import { experiments, selected } from '../experiments.ts';
 import { figure, markdownTable } from '../figures.ts';
 import { fleetOnOwnClusters } from '../fleet/rows.ts';
 import type { BuildOptions, ComparedBuilds, Options } from '../options.ts';
+import { backfills } from '../overload/backfill.ts';
 import { firstRead } from '../rows/first-read.ts';
 import { limitedVolume } from '../rows/limited-volume.ts';
 import { start } from '../rows/start.ts';
-import { Side } from '../side.ts';
+import { Side, type SideBuild } from '../side.ts';
 import { spreadOf } from '../statistics.ts';
 import { warmUp } from '../warm-up.ts';
 
@@ -24,6 +27,7 @@ const comparable: readonly Experiment[] = [
   start,
   firstRead,
   limitedVolume,
+  ...backfills,
 ];
 
 type Both<Value> = Record<keyof ComparedBuilds, Value>;
@@ -59,12 +63,44 @@ export async function compareBuilds(
   return failed;
 }
 
-/** Both sides count as Caudal's side, so both get its regime, and the loads that Kafka does not get. */
+/** Prints the figures of one run of each experiment. */
+export async function runAlone(
+  alone: BuildOptions | 'kafka',
+  options: Options,
+  print: (text: string) => void,
+): Promise<void> {
+  for (const experiment of selected(comparable, options)) {
+    await using owned = new AsyncDisposableStack();
+    const side = await sideOf(alone, options, owned);
+    const { figures } = await experiment.run(side, options).finally(() => experiment.finish?.());
+    const rows = experiment.measures
+      .filter(({ key }) => key in figures)
+      .map(({ key, row, metric, unit }) => [`${row}`, `${metric} (${unit})`, figure(figures[key]!)]);
+    print(`\n${experiment.name}\n${markdownTable(['Row', 'Figure', 'Value'], rows)}`);
+  }
+}
+
+/** Each build counts as Caudal's side, so it gets that regime, and the loads that Kafka does not get. */
 async function sideOf(
-  { checkout, settings, levels }: BuildOptions,
+  of: BuildOptions | 'kafka',
   { warmSeconds }: Options,
   owned: AsyncDisposableStack,
 ): Promise<Side> {
+  const warm = (broker: Broker): Promise<void> => warmUp(broker, warmSeconds);
+  const side = new Side(
+    of === 'kafka'
+      ? { kind: 'kafka', ours: false, warm }
+      : { kind: 'caudal', ours: true, build: await buildOf(of, owned), warm },
+  );
+  owned.defer(() => side.stopShared());
+  owned.defer(() => side.stopCluster());
+  return side;
+}
+
+async function buildOf(
+  { checkout, settings, levels }: BuildOptions,
+  owned: AsyncDisposableStack,
+): Promise<SideBuild> {
   // Both builds begin with empty caches, and write nothing into their checkouts.
   const caches = owned.adopt(await temporaryFolder('caches'), removeFolder);
   const program = [
@@ -73,11 +109,7 @@ async function sideOf(
     `CAUDAL_CODE_COPIES=${join(caches, 'copies')}`,
     resolve(checkout, 'bin/caudal'),
   ];
-  const build = { program, settings, levels };
-  const side = new Side({ kind: 'caudal', ours: true, build, warm: (broker) => warmUp(broker, warmSeconds) });
-  owned.defer(() => side.stopShared());
-  owned.defer(() => side.stopCluster());
-  return side;
+  return { program, settings, levels };
 }
 
 /** The sides take turns to go first, because a run can leave work for the disk. The first pairs warm up V8, and are not counted. */

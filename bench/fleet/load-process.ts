@@ -1,4 +1,4 @@
-/** Runs the Go program in load/, whose header describes the lines that it reads and prints. */
+/** A load program that answers each line on stdin with one line. The header of load/main.go describes those of the fleet. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -23,34 +23,43 @@ export class LoadProcess {
     child.stdin!.on('error', () => undefined);
   }
 
+  static start([program, ...args]: readonly string[], owned: AsyncDisposableStack): LoadProcess {
+    const load = new LoadProcess(adopt(spawn(program!, args)));
+    owned.defer(() => load.#close());
+    return load;
+  }
+
+  /** Starts the fleet. */
   static async connect(
     flags: Readonly<Record<string, string | number>>,
     owned: AsyncDisposableStack,
   ): Promise<LoadProcess> {
     const folder = await buildGo('bench-fleet', join(import.meta.dirname, 'load'));
     const args = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
-    const load = new LoadProcess(adopt(spawn(join(folder, 'fleet'), args)));
-    owned.defer(() => load.#close());
+    const load = LoadProcess.start([join(folder, 'fleet'), ...args], owned);
     await load.#nextLine();
     return load;
   }
 
   async start(recordsPerSecond: number): Promise<void> {
-    this.#child.stdin!.write(`${recordsPerSecond}\n`);
-    await this.#nextLine();
+    await this.ask(`${recordsPerSecond}`);
   }
 
   /** Returns the writes since `start`. Rejects unless all of them get acknowledged and read. */
   async stop(): Promise<FleetWrite[]> {
-    this.#child.stdin!.write('stop\n');
-    return JSON.parse(await this.#nextLine()) as FleetWrite[];
+    return JSON.parse(await this.ask('stop')) as FleetWrite[];
+  }
+
+  ask(line: string): Promise<string> {
+    this.#child.stdin!.write(`${line}\n`);
+    return this.#nextLine();
   }
 
   async #nextLine(): Promise<string> {
     const line = await this.#lines.next();
     if (line.done !== true) return line.value;
     await this.#closed;
-    throw new Error(`the fleet has failed: ${this.#errors}`);
+    throw new Error(`the load has failed: ${this.#errors}`);
   }
 
   async #close(): Promise<void> {

@@ -49,6 +49,19 @@ test('a new figure makes the files stale that show it, and no others', async () 
   ]);
 });
 
+test('the page for users names the rows that are from another commit', async () => {
+  const kept = await readKept();
+  const results = kept.results.map((one) => ({
+    ...one,
+    commit: [5, 12].includes(rowsOf(one)[0]!) ? 'new' : 'old',
+  }));
+  const files = await generatedFiles({ ...kept, results });
+  assert.match(
+    files.get('docs/operate/performance.md')!,
+    /Caudal at commit old, but rows 5, 12 at commit new\./,
+  );
+});
+
 test('the list of the rows in which Kafka leads follows the figures', async () => {
   const pageAfter = async (fresh: Run): Promise<string> =>
     (await generatedFiles(await afterRun(['durableAloneP50'], fresh))).get('docs/operate/performance.md')!;

@@ -8,6 +8,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { leaderOf } from '../figures.ts';
 import { type StoredResults, committedSides, reportOf, shownResults } from '../kept-results.ts';
+import { rowsOf } from '../report.ts';
 import { withBlocks } from './blocks.ts';
 import { citedLeads, headlines, tables } from './selection.ts';
 import { sizingExample, sizingTable } from './sizing.ts';
@@ -23,9 +24,20 @@ function checkLeads(figures: Figures): void {
   }
 }
 
+/** For example "commit a, but rows 5, 6 at commit b". */
+function commitsOf({ results }: StoredResults): string {
+  const byCommit = [...Map.groupBy(results, ({ commit }) => commit)];
+  const [usual, ...others] = byCommit.toSorted(([, a], [, b]) => b.length - a.length);
+  const exceptions = others.map(([commit, ofCommit]) => {
+    const rows = [...new Set(ofCommit.flatMap(rowsOf))].toSorted((a, b) => a - b);
+    return `${rows.length === 1 ? 'row' : 'rows'} ${rows.join(', ')} at commit ${commit}`;
+  });
+  return `commit ${usual![0]}${others.length === 0 ? '' : `, but ${exceptions.join(', and ')}`}`;
+}
+
 function userBlocks(kept: StoredResults, figures: Figures): Record<string, string> {
   const blocks: Record<string, string> = {
-    machine: `${kept.machine.join('; ')}; Caudal at commit ${kept.results[0]!.commit}.`,
+    machine: `${kept.machine.join('; ')}; Caudal at ${commitsOf(kept)}.`,
     'kafka-leads': kafkaLeadList(shownResults(kept)),
   };
   for (const [name, lines] of Object.entries(tables)) blocks[name] = figureTable(figures, lines);
