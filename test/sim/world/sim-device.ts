@@ -9,7 +9,7 @@ export class SimDevice {
   /** Each durable write and each sync takes this much longer. */
   flushMs = 0;
   /** The bandwidth that all durable writes share. */
-  bytesPerMs = Infinity;
+  bytesPerMs: number = Infinity;
   #transferredAtMs = 0;
   /** Defined during a stall. Its end calls them. */
   #stalled: (() => void)[] | undefined;

@@ -2,7 +2,7 @@
 import { Budget } from '../../../broker/budget/budget.ts';
 import { partitionsOf } from '../../../broker/server/api/produce/produce-slices.ts';
 import { AdmissionQueue } from '../../../broker/server/connection/admission-queue.ts';
-import { DiskShare } from '../../../broker/server/connection/disk-share.ts';
+import { DiskShare, type WrittenDisk } from '../../../broker/server/connection/disk-share.ts';
 import { RequestMemory } from '../../../broker/server/connection/request-memory.ts';
 import { route } from '../../../broker/server/route.ts';
 import { Tasks } from '../../../common/flow/tasks.ts';
@@ -34,7 +34,7 @@ export function fetchFrame(partitions: number, clientId: string): Uint8Array {
 class TestDisk {
   waitingBytes = 0;
   isStalled = false;
-  readonly backlog = {
+  readonly backlog: { -readonly [Key in keyof WrittenDisk['backlog']]: WrittenDisk['backlog'][Key] } = {
     rounds: 0,
     windowBytes: Infinity,
     bytesMax: Infinity,
@@ -54,8 +54,16 @@ class TestDisk {
   }
 }
 
-export function setUp(limit: number) {
-  const started: { readonly clientId: string | null; answer(): void }[] = [];
+interface AdmissionBench {
+  readonly endpoint: Endpoint;
+  readonly budget: Budget;
+  readonly started: { readonly clientId: string | null; answer(): void }[];
+  readonly disk: TestDisk;
+  readonly admission: AdmissionQueue;
+}
+
+export function setUp(limit: number): AdmissionBench {
+  const started: AdmissionBench['started'] = [];
   const disk = new TestDisk();
   const waiting = <Response>(response: Response) => ({
     guard: 'betweenNodes' as const,
