@@ -28,6 +28,14 @@ test('a chunk above the limit is dropped, and the others stay', () => {
   assert.equal(pool.freeBytes, 4);
 });
 
+test('a chunk above half of the limit displaces no others, and stays if there is room', () => {
+  const pool = newPool();
+  use(pool, 2, 4, 16);
+  assert.equal(pool.freeBytes, 6);
+  const empty = newPool();
+  assert.equal(use(empty, 16)[0], empty.take(16));
+});
+
 test('trim drops the chunks that nobody has used since the last trim', () => {
   const pool = newPool();
   use(pool, 2, 4);

@@ -3,7 +3,8 @@
 //
 // New memory is expensive: a fresh page costs ten times a used one. So the pool keeps free chunks up to its limit, until
 // `trim` finds that they were not needed. A full pool drops the chunks that have been free for the longest time. Otherwise the sizes of an
-// earlier load would stay, and each request of a new load would need new memory.
+// earlier load would stay, and each request of a new load would need new memory. But one chunk displaces at most half of the pool: a larger
+// one stays only if there is room.
 
 import { assert } from './assert.ts';
 
@@ -105,8 +106,9 @@ export class ChunkPool {
   #give(chunk: Chunk): void {
     const size = chunk.bytes.length;
     this.#usedBytes -= size;
-    if (size > this.#options.freeBytesMax) return;
-    while (this.#freeBytes + size > this.#options.freeBytesMax) this.#dropOldest();
+    const { freeBytesMax } = this.#options;
+    if (2 * size > freeBytesMax && this.#freeBytes + size > freeBytesMax) return;
+    while (this.#freeBytes + size > freeBytesMax) this.#dropOldest();
     this.#freeBytes += size;
     chunk.freedAt = this.#freedCount++;
     const free = this.#free.get(size);
