@@ -6,6 +6,7 @@
 import { releaseChunks } from '../../../../common/base/chunk.ts';
 import { monotonicAdd } from '../../../../common/base/brand.ts';
 import { memoryOf, type ResponseRoom } from '../../../host/replication/read/response-room.ts';
+import { gathered, isScattered } from '../../../host/replication/read/scattered-records.ts';
 import type { Waiter } from '../../../host/replication/request-deadlines.ts';
 import { type FetchBudget, FetchedRecords } from './fetched-records.ts';
 import type { SharePartitionLeader, ShareWaiter } from './share-partition-leader.ts';
@@ -24,7 +25,7 @@ export interface ShareFetchTerms {
 }
 
 export class DelayedShareFetch implements Waiter, ShareWaiter {
-  readonly #dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock'>;
+  readonly #dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock' | 'readPath'>;
   readonly #partitions: readonly SharePartitionLeader[];
   readonly #terms: ShareFetchTerms;
   /** The records and bytes that this fetch may still take, over all its partitions. */
@@ -41,7 +42,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
   #wake: (() => void) | undefined;
 
   constructor(
-    dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock'>,
+    dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock' | 'readPath'>,
     partitions: readonly SharePartitionLeader[],
     terms: ShareFetchTerms,
   ) {
@@ -63,7 +64,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
       if (isLast) await this.#acquire(this.#partitions);
       else if (this.#hasMinBytes()) await this.#acquire(this.#takeChanged());
       else this.#changed.clear();
-      this.#terms.room?.hold(this.#results.values().reduce((sum, one) => sum + memoryOf(one), 0));
+      this.#holdResults();
       if (isLast || this.#results.size > 0) break;
       this.#deadlineSlot ??= deadlines.add(this, deadline);
       if (this.#changed.size === 0 && !this.#isDue)
@@ -78,6 +79,13 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
       this.#results.delete(partition);
     }
     return this.#results;
+  }
+
+  #holdResults(): void {
+    const results = [...this.#results.values()];
+    if (isScattered(results))
+      for (const one of results) Object.assign(one, gathered(one, this.#dependencies.readPath.pool));
+    this.#terms.room?.hold(results.reduce((sum, one) => sum + memoryOf(one), 0));
   }
 
   /** Returns the partitions to try next. With `minBytes` above 1 these are all, because unchanged ones count towards that sum too. */

@@ -19,9 +19,9 @@ export class FetchedRecords {
   readonly claim: Claim;
   readonly budget: FetchBudget;
   /** The bytes for the response. Each part is one or more record batches, and each batch has an acquired record. */
-  readonly parts: Uint8Array[] = [];
+  parts: Uint8Array[] = [];
   /** The buffers that hold `parts`. They must be released after the response. */
-  readonly chunks: Chunk[] = [];
+  chunks: Chunk[] = [];
   bytes = 0;
   /** The next read of the log begins at this offset or later. */
   nextOffset = 0;

@@ -26,6 +26,7 @@ import {
 } from '../../../log/read/read-result.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { SequentialReads } from '../../../log/read/sequential-reads.ts';
+import type { ChunkPool } from '../../../../common/base/chunk.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import { RangeReads, type RangeReadsOptions } from '../../../log/read/range-reads.ts';
@@ -48,12 +49,14 @@ export type DownloadState =
   | 'idle';
 
 export class ReadPath {
+  readonly pool: ChunkPool;
   readonly #options: ReadPathOptions;
   readonly #limit: ConcurrencyLimit;
   readonly #sequential: SequentialReads | undefined;
   readonly #ranges: RangeReads | undefined;
 
   constructor(options: ReadPathOptions) {
+    this.pool = options.pool;
     this.#options = options;
     this.#limit = new ConcurrencyLimit(options.coldReadsMax);
     const { inAdvance, ranges } = options;

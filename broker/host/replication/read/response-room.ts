@@ -1,8 +1,10 @@
 // Reads the records of a response within the memory that the broker grants for it.
 
+import type { ChunkPool } from '../../../../common/base/chunk.ts';
 import { readTail } from '../../../log/read/log-reader.ts';
 import { type ReadResult, releaseRead } from '../../../log/read/read-result.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
+import { gathered, isScattered } from './scattered-records.ts';
 
 export interface ReadNeed {
   /** The most that the read can return. */
@@ -28,6 +30,7 @@ export interface Unread {
 }
 
 export interface PlannedRead<Result> {
+  readonly pool: ChunkPool;
   readonly maxBytes: number;
   unread(): readonly Unread[];
   /** With `minOneBatch`, the first batch may exceed `maxBytes`. */
@@ -71,7 +74,10 @@ export function readWithin<Result extends { readonly read: ReadResult }>(
   room: ResponseRoom,
   planned: PlannedRead<Result>,
 ): Result[] | Promise<Result[]> {
-  const hold = (results: Result[]): Result[] => {
+  const hold = (found: Result[]): Result[] => {
+    const results = isScattered(found.map((one) => one.read))
+      ? found.map((one) => ({ ...one, read: { ...one.read, ...gathered(one.read, planned.pool) } }))
+      : found;
     let bytes = 0;
     for (const result of results) if (result.read.bytes > 0) bytes += memoryOf(result.read);
     room.hold(bytes);

@@ -63,6 +63,7 @@ export class TargetReads {
     const { room, maxBytes } = this.#options;
     if (room === undefined) return this.#readUpTo(maxBytes, true);
     return readWithin(room, {
+      pool: this.#dependencies.readPath.pool,
       maxBytes,
       unread: () => this.#unread(),
       read: (bytes, minOneBatch) => this.#readUpTo(bytes, minOneBatch),

@@ -1,0 +1,46 @@
+// The memory that a response keeps, beside the memory that it is charged.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ChunkPool } from '../../../../common/base/chunk.ts';
+import { type ReadResult, releaseRead } from '../../../log/read/read-result.ts';
+import { readWithin } from './response-room.ts';
+
+const chunkBytes = 1 << 20;
+
+/** Reads the first `partBytes` of 16 chunks, which no cache has any more. */
+function respond(partBytes: number): {
+  pool: ChunkPool;
+  found: ReadResult;
+  sent: ReadResult;
+  chargedBytes: number;
+} {
+  const pool = new ChunkPool({ chunkBytesMin: 4096, freeBytesMax: 0 });
+  const chunks = Array.from({ length: 16 }, () => pool.take(chunkBytes));
+  const parts = chunks.map(({ bytes }, at) => bytes.subarray(0, partBytes).fill(at));
+  const found = { parts, chunks, bytes: 16 * partBytes };
+  let chargedBytes = 0;
+  const results = readWithin(
+    { take: (bytes) => bytes, hold: (bytes) => void (chargedBytes = bytes) },
+    { pool, maxBytes: Infinity, unread: () => [], read: () => [{ read: found }] },
+  );
+  assert.ok(Array.isArray(results));
+  return { pool, found, sent: results[0]!.read, chargedBytes };
+}
+
+test('a response with a small part of many chunks keeps only the memory that it is charged', () => {
+  const { pool, found, sent, chargedBytes } = respond(30_000);
+  assert.equal(pool.usedBytes, chargedBytes);
+  assert.ok(Buffer.concat(sent.parts).equals(Buffer.concat(found.parts)));
+  releaseRead(sent);
+  assert.equal(pool.usedBytes, 0);
+});
+
+for (const [kind, partBytes] of [
+  ['a response with a large part of its chunks', chunkBytes / 4],
+  ['a small response', 100],
+] as const)
+  test(`${kind} is not copied`, () => {
+    const { found, sent } = respond(partBytes);
+    assert.equal(sent, found);
+  });
