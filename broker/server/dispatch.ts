@@ -1,6 +1,9 @@
 // Dispatches requests: decodes the frame, finds the route, runs the handler and encodes the response. Keeps no state per
 // connection.
 //
+// A request that waits must not keep its frame, whose memory is used again or freed. So its byte fields are copies, and it has its chunk
+// only until its handler returns. The records of Produce are views, which that handler drops after the append.
+//
 // Unsupported versions:
 //   ApiVersions, unknown version        response in version 0, so that each client can read the supported range (KIP-511)
 //   Produce 0-2, if they are disabled   UNSUPPORTED_VERSION, because ApiVersions still lists them
@@ -98,7 +101,9 @@ export class Dispatcher {
   /** Decodes a frame. Throws ProtocolError if that fails, or if no response format is known. With a slicer, it may throw LargeFrameError. */
   decode(frame: Frame, connection: ConnectionInfo, receivedAt: MonotonicMs): InFlightRequest {
     this.#reader.reset(frame.bytes, frame.start, frame.end);
-    return this.#read(this.#reader, frame, connection, receivedAt);
+    const request = this.#read(this.#reader, frame, connection, receivedAt);
+    this.#reader.bytes = nothing;
+    return request;
   }
 
   /** The memory of the frame must stay valid until the handler has returned. */
@@ -124,6 +129,7 @@ export class Dispatcher {
     if (readable) {
       clientId = reader.stringOrNull();
       if (apiVersion >= api.flexibleVersion) stamp = readStamp(reader);
+      reader.copiesBlobs = key !== apiKey.Produce;
       body = api.readRequest(reader, apiVersion);
     }
     const header: RequestHeader = { apiKey: key, apiVersion, correlationId, clientId };
@@ -157,6 +163,8 @@ export class Dispatcher {
       return route.handle(request.body, request);
     } catch (error) {
       return this.fail(request, error);
+    } finally {
+      request.chunk = undefined;
     }
   }
 

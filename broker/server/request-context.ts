@@ -70,8 +70,8 @@ export interface RequestContext extends SlicedRequest {
   /** A handler that waits for records sets it. The connection calls it when the client closes, perhaps several times. */
   respondNow?: (() => void) | undefined;
   /**
-   * Owner of the memory of the request's byte fields; retain it to keep them. Undefined if they are in the receive buffer that all
-   * connections share: they are then valid only until the handler returns, or returns its promise.
+   * Owner of the records of a Produce request. Undefined if they are in the receive buffer that all connections share. The records and
+   * this field are valid only until the handler returns, or returns its promise. All other byte fields are copies.
    */
   readonly chunk: Chunk | undefined;
   /** Calls back once, when the response is sent or never will be. Use it to release memory that the response references. */

@@ -1,6 +1,6 @@
 // A cursor over received bytes. Invariants: it never reads past `limit`, checks each length against the remaining bytes before it
-// allocates memory, and throws only ProtocolError. Byte fields are views, not copies: they are valid as long as the memory below
-// them.
+// allocates memory, and throws only ProtocolError. Without `copiesBlobs`, byte fields are views: they are valid as long as the
+// memory below them.
 //
 // `int64` rounds above 2^53 - 1, which no offset of a log reaches. `long` and `varlong` are exact.
 
@@ -53,6 +53,7 @@ export class Reader {
   readonly #elementsMax: number;
   /** The message may have so many more elements. */
   elementsLeft: number;
+  copiesBlobs = false;
   #readList: ReadList | undefined;
   /** `#readList` applies once `elementsLeft` is below this number. */
   #delegatesBelow = 0;
@@ -201,6 +202,11 @@ export class Reader {
     return this.bytes.subarray(at, at + length);
   }
 
+  #blob(length: number): Uint8Array {
+    const view = this.#slice(length);
+    return this.copiesBlobs ? new Uint8Array(view) : view;
+  }
+
   string(): string {
     return this.stringOrNull() ?? this.#refuseNull();
   }
@@ -226,7 +232,7 @@ export class Reader {
 
   blobOrNull(): Uint8Array | null {
     const length = this.int32();
-    return length === -1 ? null : this.#slice(this.#length(length));
+    return length === -1 ? null : this.#blob(this.#length(length));
   }
 
   compactBlob(): Uint8Array {
@@ -235,7 +241,7 @@ export class Reader {
 
   compactBlobOrNull(): Uint8Array | null {
     const length = this.uvarint() - 1;
-    return length === -1 ? null : this.#slice(length);
+    return length === -1 ? null : this.#blob(length);
   }
 
   /** Number of elements of a non-null array. */

@@ -26,18 +26,13 @@ export const producerIdOf = (batch: Uint8Array): number =>
 
 export const fitsIntoLane = (batch: Uint8Array): boolean => producerIdOf(batch) < laneSize;
 
-/**
- * Returns a copy of the batch with the producer id of its lane and a new checksum. A damaged batch stays as it is, so the append rejects
- * it.
- */
-export function inLane({ batch, foldId, source: closed }: AppendFoldedRequest, crc32c: Crc32c): Uint8Array {
-  const copy = new Uint8Array(batch);
-  const producerId = producerIdOf(copy);
-  if (producerId < 0 || batchCrc(copy, 0) !== crc32c(copy, crcStart, copy.length)) return copy;
+/** Gives the batch the producer id of its lane and a new checksum. A damaged batch stays as it is, so the append rejects it. */
+export function moveIntoLane({ batch, foldId, source: closed }: AppendFoldedRequest, crc32c: Crc32c): void {
+  const producerId = producerIdOf(batch);
+  if (producerId < 0 || batchCrc(batch, 0) !== crc32c(batch, crcStart, batch.length)) return;
   assert(producerId < laneSize, 'a producer id stays inside its lane');
-  setBatchProducerId(copy, 0, laneStart(foldId, closed) + producerId);
-  setBatchCrc(copy, 0, crc32c(copy, crcStart, copy.length));
-  return copy;
+  setBatchProducerId(batch, 0, laneStart(foldId, closed) + producerId);
+  setBatchCrc(batch, 0, crc32c(batch, crcStart, batch.length));
 }
 
 /**

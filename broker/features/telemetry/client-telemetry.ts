@@ -116,7 +116,7 @@ export class ClientTelemetry {
     if (compressionType === compressionCodec.none && payload.length <= smallPayloadBytes)
       return this.#takeSmall(instance, payload, terminating);
     if (this.#largePushes >= largePushesMax) return 'THROTTLING_QUOTA_EXCEEDED';
-    return this.#takeLarge(instance, { ...request, metrics: new Uint8Array(payload) });
+    return this.#takeLarge(instance, request);
   }
 
   #takeSmall(instance: TelemetryInstance, payload: Uint8Array, isFinal: boolean): ErrorName {

@@ -20,14 +20,18 @@ function fixture(
   readonly waiters: AckWaiter[];
   readonly hold: (name: string) => void;
   readonly given: string[];
+  /** The waiters that the partition was told to drop. */
+  readonly left: number[];
 } {
   const timers = new SimTimers();
   const clock = new SimClock(timers);
   const waiters: AckWaiter[] = [];
   const given: string[] = [];
+  const left: number[] = [];
   const partition = {
     hasFollowers: replicaCount > 1,
     awaitAck: (_: unknown, waiter: AckWaiter) => waiters.push(waiter),
+    onWaiterLeft: () => left.push(waiters.findLastIndex(({ hasLeft }) => hasLeft === true)),
   };
   const held = new HeldAnswers({
     partition: partition as unknown as PartitionLeader,
@@ -44,11 +48,11 @@ function fixture(
     };
     held.hold(offset(1), [[sink, 'stored']]);
   };
-  return { timers, waiters, hold, given };
+  return { timers, waiters, hold, given, left };
 }
 
 test('a response whose records are not committed in time is refused, and later ones wait their own time', async () => {
-  const { timers, waiters, hold, given } = fixture(3);
+  const { timers, waiters, hold, given, left } = fixture(3);
   hold('first');
   await timers.run({ until: () => false, untilMs: 2_000 });
   hold('second');
@@ -57,6 +61,7 @@ test('a response whose records are not committed in time is refused, and later o
   await timers.run({ until: () => false, untilMs: 20_000 });
   const refused = errorCode.COORDINATOR_NOT_AVAILABLE;
   assert.deepEqual(given, ['third stored at 2000', `first ${refused} at 5000`, `second ${refused} at 7000`]);
+  assert.deepEqual(left, [0, 1]);
   waiters[0]!.onAcknowledged(0);
   assert.equal(given.length, 3);
 });

@@ -23,6 +23,7 @@ interface Held extends AckWaiter {
   readonly answers: readonly (readonly [Sink, unknown])[];
   /** Time when the clients get an error, if the records are not committed by then. */
   readonly deadline: number;
+  hasLeft: boolean;
 }
 
 export interface HeldAnswersOptions {
@@ -51,6 +52,7 @@ export class HeldAnswers {
     const held: Held = {
       answers,
       deadline: clock.monotonic() + commitTimeoutMs,
+      hasLeft: false,
       onAcknowledged: () => {
         if (!this.#held.delete(held)) return;
         onCommitted();
@@ -88,7 +90,11 @@ export class HeldAnswers {
 
   #refuse(isRefused: (held: Held) => boolean, code: ErrorCode): void {
     const refused = [...this.#held].filter(isRefused);
-    for (const held of refused) this.#held.delete(held);
+    for (const held of refused) {
+      this.#held.delete(held);
+      held.hasLeft = true;
+      this.#options.partition.onWaiterLeft();
+    }
     for (const { answers } of refused)
       for (const [sink] of answers) sink(new CoordinatorRefusal(code) as never);
   }

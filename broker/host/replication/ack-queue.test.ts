@@ -33,3 +33,20 @@ test('an acknowledged waiter is collected while later ones still wait', async ()
   assert.deepEqual(await survivorsOf(waiters), [97, 98, 99]);
   assert.equal(queue.isEmpty, false);
 });
+
+test('waiters that have left are collected, and the queue is busy until their records are acknowledged', async () => {
+  const queue = new AckQueue();
+  const calls: string[] = [];
+  queue.add(1 as Offset, waiterOf(calls), 1);
+  const left = [2, 3, 4].map((offset) => {
+    const waiter = { ...waiterOf(calls), hasLeft: true };
+    queue.add(offset as Offset, waiter, offset);
+    return new WeakRef(waiter);
+  });
+  for (const _ of left) queue.onWaiterLeft();
+  assert.deepEqual(await survivorsOf(left), []);
+  queue.acknowledge(3 as Offset);
+  assert.equal(queue.isEmpty, false);
+  queue.acknowledge(4 as Offset);
+  assert.deepEqual([calls, queue.isEmpty], [['1'], true]);
+});

@@ -1,5 +1,6 @@
 // Producers and coordinators that wait until the log is acknowledged up to an offset.
-// The queue keeps no waiter that it has called. A waiter holds its request, up to several MiB that no budget counts after the response.
+// The queue keeps no waiter that it has called, and drops those that have left. A waiter holds its request, which no budget counts
+// after the response.
 
 import type { Offset } from '../../../common/base/brand.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
@@ -16,8 +17,10 @@ export const ackErrorCode: Readonly<Record<AckRefusal, ErrorCode>> = {
   'too-few-replicas': errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
 };
 
-/** Waits for records to be acknowledged. Exactly one of the two methods is called, once. */
+/** Waits for records to be acknowledged. Exactly one of the two methods is called, once, unless it has left. */
 export interface AckWaiter {
+  /** True if it no longer waits, as after a timeout. It may still be called. */
+  readonly hasLeft?: boolean;
   onAcknowledged(slot: number): void;
   onRefused(slot: number, reason: AckRefusal): void;
 }
@@ -28,10 +31,13 @@ interface Ack {
   readonly slot: number;
 }
 
+const nobody: AckWaiter = { hasLeft: true, onAcknowledged: () => undefined, onRefused: () => undefined };
+
 export class AckQueue {
   /** Sorted by offset, so the next ones to acknowledge are always at the front. The places before `#head` are empty. */
   #acks: (Ack | undefined)[] = [];
   #head = 0;
+  #leftCount = 0;
 
   get isEmpty(): boolean {
     return this.#acks.length === 0;
@@ -39,6 +45,19 @@ export class AckQueue {
 
   add(offset: Offset, waiter: AckWaiter, slot: number): void {
     this.#acks.push({ offset, waiter, slot });
+  }
+
+  /** Drops the waiters that have left, once they may be half of the queue. So a timeout of all requests takes linear time. */
+  onWaiterLeft(): void {
+    if (2 * ++this.#leftCount < this.#acks.length - this.#head) return;
+    const pending = this.#acks.filter((ack) => ack !== undefined);
+    // One empty place stays. A follower that holds up writes must be noticed, also if their producers give up early.
+    const last = pending.findLast(({ waiter }) => waiter.hasLeft === true);
+    this.#acks = pending
+      .filter((ack) => ack === last || ack.waiter.hasLeft !== true)
+      .map((ack) => (ack === last ? { ...ack, waiter: nobody } : ack));
+    this.#head = 0;
+    this.#leftCount = 0;
   }
 
   /** Everything below `end` is acknowledged. */

@@ -284,6 +284,12 @@ export class PartitionLeader implements RuledLeader {
     this.#await(this.#ownAcks, offset, waiter, slot);
   }
 
+  /** Call it when `hasLeft` of a waiter has become true. */
+  onWaiterLeft(): void {
+    this.#acks.onWaiterLeft();
+    this.#ownAcks.onWaiterLeft();
+  }
+
   /** Calls the waiter when all in-sync replicas have the current log start offset, possibly before this method returns. */
   awaitStart(waiter: AckWaiter, slot: number): void {
     this.#await(this.#startAcks, this.stored.log.logStartOffset, waiter, slot);

@@ -33,7 +33,7 @@ export class InFlightRequest implements RequestContext {
   readonly clientId: string | null;
   readonly connection: ConnectionInfo;
   readonly receivedAt: MonotonicMs;
-  readonly chunk: Chunk | undefined;
+  chunk: Chunk | undefined;
   readonly route: AnyRoute;
   readonly body: object;
   /** Size of the frame, and of the frames of joined requests. */

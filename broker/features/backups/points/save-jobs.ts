@@ -95,8 +95,6 @@ export class SaveJobs {
     { topicId, index, previous }: SavePartitionsRequestPartition,
   ): Promise<Uint8Array> {
     const jobs = this.#jobs;
-    // The bytes of a request are views of a receive buffer.
-    const outline = previous && new Uint8Array(previous);
     if (jobs.size >= jobsAtOnceMax) await this.#context.ports.timers.budget.nextSlice();
     const topic = this.#replicas.storedTopic(topicId);
     const leader = topic?.replicas[index]?.leader;
@@ -108,7 +106,7 @@ export class SaveJobs {
       leader,
       pointId,
       isWanted,
-      previous: outline === null ? undefined : decodeSaved(outline),
+      previous: previous === null ? undefined : decodeSaved(previous),
     };
     const saved = await new PartitionSaver(this.#context, order).save();
     const files = await this.#context.store.inSlices(PointFileList.from(saved.files));

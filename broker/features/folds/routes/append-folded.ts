@@ -5,7 +5,7 @@
 // - The coordinator of its transaction is asked with the real producer id. It adds the target, also for an old client.
 
 import type { Folds } from '../folds.ts';
-import { fitsIntoLane, inLane, laneVerifier } from '../lane-batches.ts';
+import { fitsIntoLane, laneVerifier, moveIntoLane } from '../lane-batches.ts';
 import type { TransactionVerifier } from '../../../host/replication/append/transactional-batches.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
@@ -73,15 +73,15 @@ const targetGate = (
   },
 });
 
-/** Hands the batch to Produce before it returns, so batches keep their order. */
+/** Hands the batch to Produce before it returns, so batches keep their order. It changes the batch of `request`. */
 export async function appendFolded(
   dependencies: AppendFoldedDependencies,
   foldGate: AppendGate,
-  received: AppendFoldedRequest,
+  request: AppendFoldedRequest,
   context: RequestContext,
 ): Promise<AppendFoldedResponse> {
   const { replicas, crc32c, produce } = dependencies;
-  const { topicId, transactionalId, acks, timeoutMs, batch } = received;
+  const { topicId, transactionalId, acks, timeoutMs, batch } = request;
   const topic = replicas.visibleTopicById(topicId);
   if (topic === undefined) return appendFoldedResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
   if (acks === 0) return appendFoldedResponse({ errorCode: errorCode.INVALID_REQUIRED_ACKS });
@@ -89,12 +89,8 @@ export async function appendFolded(
     const errorMessage = 'a closed partition takes no batches of this producer id';
     return appendFoldedResponse({ errorCode: errorCode.INVALID_RECORD, errorMessage });
   }
-  const request = {
-    ...received,
-    batch: inLane(received, crc32c),
-    handover: new Uint8Array(received.handover),
-  };
-  const partitionData = [{ index: request.target, records: request.batch }];
+  moveIntoLane(request, crc32c);
+  const partitionData = [{ index: request.target, records: batch }];
   const response = await produce.handle(
     { transactionalId, acks, timeoutMs, topicData: [{ name: topic.name, topicId, partitionData }] },
     asProduce(context, request.produceVersion),

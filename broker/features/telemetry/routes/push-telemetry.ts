@@ -27,14 +27,11 @@ export function pushTelemetryRoute({ telemetry, isListed }: TelemetryRouteDepend
     isClosing: ({ terminating }) => terminating,
     handle(request, context) {
       const sender = senderOf(context);
-      if (telemetry.loaded === undefined) {
-        // The bytes of the request may be in the receive buffer, which the next read overwrites.
-        const copy = { ...request, metrics: new Uint8Array(request.metrics) };
+      if (telemetry.loaded === undefined)
         return telemetry
           .load()
-          .then((loaded) => loaded.push(copy, sender))
+          .then((loaded) => loaded.push(request, sender))
           .then(responseOf);
-      }
       const result = telemetry.loaded.push(request, sender);
       return typeof result === 'string' ? responseOf(result) : result.then(responseOf);
     },

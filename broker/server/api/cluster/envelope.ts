@@ -23,7 +23,7 @@ import { inSlices } from '../../request-slicer.ts';
 
 /** An Envelope contains frames without their length. */
 const lengthBytes = 4;
-/** A larger request is copied, and decoded in slices. */
+/** A larger request is decoded in slices. */
 const bytesAtOnce = 16_384;
 
 export interface EnvelopeDependencies {
@@ -42,8 +42,8 @@ export function envelopeRoute({ routes, metadata, logger }: EnvelopeDependencies
     cost: { kind: 'urgent' },
     overlaps: true,
     handle: async (envelope, context) => {
-      const isLarge = envelope.requestData.length > bytesAtOnce;
-      const bytes = isLarge ? new Uint8Array(envelope.requestData) : envelope.requestData;
+      const bytes = envelope.requestData;
+      const isLarge = bytes.length > bytesAtOnce;
       const frame = { bytes, start: 0, end: bytes.length, chunk: undefined };
       let request: InFlightRequest;
       try {

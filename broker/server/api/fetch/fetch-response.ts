@@ -20,7 +20,7 @@ import type { Answer } from '../../handler.ts';
 import type { RequestContext } from '../../request-context.ts';
 import { inSlices } from '../../request-slicer.ts';
 import { CurrentLeaders, unknownLeader } from '../current-leaders.ts';
-import { committedOnly, isFromFollower } from './fetch-request.ts';
+import { committedOnly } from './fetch-request.ts';
 import { type FetchPlan, type FetchSessionCache, noSession } from './fetch-session-cache.ts';
 import type { WatchedPartition } from './watched-partition.ts';
 
@@ -40,6 +40,7 @@ interface AnsweredFetch {
   readonly plan: FetchPlan;
   readonly request: FetchRequest;
   readonly usesTopicIds: boolean;
+  readonly byFollower: boolean;
   readonly context: RequestContext;
 }
 
@@ -80,10 +81,9 @@ export function respond(
   how: AnsweredFetch,
   onComplete: () => void,
 ): Answer<FetchResponse> {
-  const { plan } = how;
+  const { plan, byFollower } = how;
   const topics = new Map<string, FetchResponseResponse>();
   const leaders = new CurrentLeaders(replicas.brokers, how.context.connection.listenerName);
-  const byFollower = isFromFollower(how.request);
   const add = (outcome: Outcome | undefined, watched: WatchedPartition): void => {
     assert(outcome !== undefined, 'a partition of a fetch was not read');
     const hasChanged = watched.tell(outcome.result, outcome.tags);

@@ -130,7 +130,8 @@ export class FetchHandler {
           tags: follower !== undefined || isCopy ? this.#tagsOf(target, result, isCopy) : undefined,
         });
       });
-      return respond(this.#dependencies, outcomes, { plan, request, usesTopicIds, context }, () => {
+      const answered = { plan, request, usesTopicIds, context, byFollower: follower !== undefined };
+      return respond(this.#dependencies, outcomes, answered, () => {
         // After a later request of the session, the positions in the targets are outdated.
         if (session !== undefined && session.epoch === epoch) prepareNext(session, fetch.targets, results);
       });

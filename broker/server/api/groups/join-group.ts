@@ -31,8 +31,6 @@ export function joinGroupRoute(
     async handle(request, context) {
       if (request.groupId === '') return failure(request, errorCode.INVALID_GROUP_ID);
       const { apiVersion, clientId, connection, access } = context;
-      // The receive buffer is used again while the request waits for a coordinator that loads.
-      for (const one of request.protocols) one.metadata = one.metadata.slice();
       const wait = gate.onJoin(request);
       if (wait !== undefined && (await wait).kind === 'wait')
         return failure(request, errorCode.COORDINATOR_LOAD_IN_PROGRESS);

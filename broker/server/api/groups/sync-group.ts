@@ -17,8 +17,6 @@ export function syncGroupRoute({ groups }: GroupDependencies): AnyRoute {
     async handle(request, context) {
       if (request.groupId === '') return syncGroupResponse({ errorCode: errorCode.INVALID_GROUP_ID });
       const { apiVersion } = context;
-      // The receive buffer is used again while the request waits for a coordinator that loads.
-      for (const one of request.assignments) one.assignment = one.assignment.slice();
       const answer = await groups.askAndWait(
         request.groupId,
         'sync',

@@ -7,6 +7,8 @@
 //   redirect   `intercept` sends the batch elsewhere, and returns the answer of `produce.awaitRedirect`. If the receiver checks the
 //              batch, `isRedirected` is true. Otherwise the gate calls `produce.check` first.
 //
+// The records of a batch are valid only until `intercept` returns. A gate that redirects them makes its own copy.
+//
 // Every request calls `mustWait`, and every batch calls `isRedirected` and `intercept`. So a gate whose feature is not in use must
 // return at once, without an allocation.
 

@@ -109,6 +109,10 @@ export class DelayedProduce implements AckWaiter, Waiter {
     this.#context = context;
   }
 
+  get hasLeft(): boolean {
+    return this.#waiting === 0;
+  }
+
   /** Adds the current leader to a NOT_LEADER_OR_FOLLOWER error. */
   nameLeader(answer: ProduceResponsePartitionResponse, topic: HostedTopic | undefined): void {
     if (answer.errorCode !== errorCode.NOT_LEADER_OR_FOLLOWER) return;
@@ -188,10 +192,12 @@ export class DelayedProduce implements AckWaiter, Waiter {
     // After REQUEST_TIMED_OUT, some clients would write to this broker again and again, and never look for the new leader.
     const code = mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : errorCode.REQUEST_TIMED_OUT;
     if (mayBeReplaced) this.#stranded.onRefused(this.#context);
-    this.#slots.forEach((answer, slot) => {
-      if (isWaiting(answer)) this.#observer.onLost(this.#partitions[slot]!.topic, code);
-    });
     this.#waiting = 0;
+    this.#partitions.forEach((partition, slot) => {
+      if (!isWaiting(this.#slots[slot]!)) return;
+      this.#observer.onLost(partition.topic, code);
+      partition.onWaiterLeft();
+    });
     const timedOut: ProduceResponse = produceResponse({
       responses: this.#response.responses.map((topic) => ({
         ...topic,

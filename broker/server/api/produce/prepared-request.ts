@@ -1,8 +1,11 @@
 // A Produce request on its way to the append, with one state for each batch. The steps before the append change that state, in this
 // order: conversion, recompression, check of the records, confirmation of the transaction. Most batches need no step. They share the
 // state `asReceived`, so they cost no allocation.
+//
+// The request drops its records after the append. Its response may wait for a long time, and the log has what it needs.
 
 import { assert } from '../../../../common/base/assert.ts';
+import type { Chunk } from '../../../../common/base/chunk.ts';
 import type { ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import type {
   ProduceRequest,
@@ -57,6 +60,9 @@ export class PreparedRequest {
   readonly gate: RequestGate;
   /** Sampling state of the connection. */
   readonly sampling: BatchSampling;
+  /** The owner of the received records, until they are dropped. */
+  chunk: Chunk | undefined;
+  #heldChunk: Chunk | undefined;
   #batches: Map<ProduceRequestPartitionData, PreparedBatch> | undefined;
 
   constructor(request: ProduceRequest, context: RequestContext, gate: RequestGate, sampling: BatchSampling) {
@@ -64,6 +70,25 @@ export class PreparedRequest {
     this.context = context;
     this.gate = gate;
     this.sampling = sampling;
+    this.chunk = context.chunk;
+  }
+
+  /** Keeps the records valid after the handler has returned, until `dropRecords`. */
+  holdRecords(): void {
+    this.#heldChunk = this.chunk;
+    if (this.chunk !== undefined) return this.chunk.retain();
+    for (const { partitionData } of this.request.topicData)
+      for (const data of partitionData)
+        if (data.records instanceof Uint8Array) data.records = data.records.slice();
+  }
+
+  /** It may be called again. */
+  dropRecords(): void {
+    for (const { partitionData } of this.request.topicData)
+      for (const data of partitionData) data.records = null;
+    this.#heldChunk?.release();
+    this.#heldChunk = undefined;
+    this.chunk = undefined;
   }
 
   batch(data: ProduceRequestPartitionData): PreparedBatch {

@@ -179,8 +179,6 @@ export class ProduceAppend implements RunningProduce {
     const count = batchRecordsCount(records, 0);
     observer.onAppended(topic.name, bytes, count);
     context.client?.onWritten(topic.id, bytes, count);
-    // The log has its own copy of a replaced batch. The request releases its copy now, because the response may wait for a long time.
-    if (receivedBytes !== undefined) data.records = null;
     const answer = partitionAnswer(data.index, errorCode.NONE, null);
     answer.baseOffset = result.baseOffset;
     answer.logAppendTimeMs = result.logAppendTime;
@@ -201,13 +199,13 @@ export class ProduceAppend implements RunningProduce {
     partition: PartitionLeader,
     data: ProduceRequestPartitionData,
   ): AppendRequest {
-    const { context, sampling } = this.#prepared;
+    const { context, chunk, sampling } = this.#prepared;
     const { receivedBytes, isRecompressed, checked, verification } = this.#prepared.batch(data);
     return {
       topic,
       partition,
       records: recordsOf(data),
-      owner: receivedBytes === undefined ? context.chunk : undefined,
+      owner: receivedBytes === undefined ? chunk : undefined,
       zstdAllowed: isRecompressed || takesZstd(context),
       opened: checked,
       sampling,

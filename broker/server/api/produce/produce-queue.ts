@@ -4,10 +4,8 @@
 import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
 import type { ProduceRequest, ProduceResponse } from '../../../../common/protocol/generated/produce.ts';
 import type { Answer } from '../../handler.ts';
-import type { RequestContext } from '../../request-context.ts';
 import { ConnectionOrder } from './connection-order.ts';
 import type { PreparedRequest } from './prepared-request.ts';
-import { recordsOf } from './produce-preparation.ts';
 import { joinedResponse, needsSlices, slicesOf } from './produce-slices.ts';
 
 /** A usual request is its own only slice. */
@@ -39,22 +37,28 @@ export class ProduceQueue {
 
   run(prepared: PreparedRequest, steps: QueuedSteps): Promise<ProduceResponse | undefined> {
     const { request, context } = prepared;
-    const releaseRecords = holdRecords(request, context);
+    const slices = needsSlices(request) ? slicesOf(request) : [request];
+    prepared.holdRecords();
     const firstStep = steps.firstStep();
+    const append = (slice: ProduceRequest): Answer<ProduceResponse> => {
+      const answer = steps.append(slice);
+      if (slice === slices.at(-1)) prepared.dropRecords();
+      return answer;
+    };
     const appendInOrder = (slice: ProduceRequest): Promise<ProduceResponse | undefined> =>
       this.#orderOf(prepared).run(
         context.connection,
         firstStep,
-        () => steps.append(slice),
+        () => append(slice),
         () =>
           slice === request
             ? steps.lastStep(slice)
             : afterNextTurn(this.#timers).then(() => steps.lastStep(slice)),
       );
-    if (!needsSlices(request)) return appendInOrder(request).finally(releaseRecords);
-    const answers = slicesOf(request).map(appendInOrder);
-    // After an error in one slice, the others still need their records.
-    void Promise.allSettled(answers).then(releaseRecords);
+    const answers = slices.map(appendInOrder);
+    // After an error in an earlier slice, the later ones still need their records.
+    answers.at(-1)!.catch(() => prepared.dropRecords());
+    if (slices[0] === request) return answers[0]!;
     return Promise.all(answers).then((parts) =>
       parts.every((part) => part !== undefined) ? joinedResponse(request, parts) : undefined,
     );
@@ -63,15 +67,4 @@ export class ProduceQueue {
   #orderOf({ gate }: PreparedRequest): ConnectionOrder {
     return gate.isFromClient ? this.#clientOrder : this.#redirectedOrder;
   }
-}
-
-/** Keeps the records of a request in memory until they are appended. Returns a function that releases them. */
-function holdRecords({ topicData }: ProduceRequest, { chunk }: RequestContext): () => void {
-  if (chunk !== undefined) {
-    chunk.retain();
-    return () => chunk.release();
-  }
-  for (const { partitionData } of topicData)
-    for (const data of partitionData) data.records = recordsOf(data).slice();
-  return () => undefined;
 }

@@ -73,8 +73,10 @@ export class ProduceHandler {
       this.#preparation.beginsTransaction(prepared) ||
       this.#queue.mustWait(prepared) ||
       gate.mustWait(request, context);
-    if (!mustWait) return this.#append(prepared, request);
-    return this.#appendLater(prepared, () => this.#preparation.firstStep(prepared, plan));
+    if (mustWait) return this.#appendLater(prepared, () => this.#preparation.firstStep(prepared, plan));
+    const answer = this.#append(prepared, request);
+    prepared.dropRecords();
+    return answer;
   }
 
   #convertAndRun(prepared: PreparedRequest): Answer<ProduceResponse> {

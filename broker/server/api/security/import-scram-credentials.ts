@@ -17,19 +17,8 @@ export const importScramCredentialsRoute = ({
     quota: { kind: 'request' },
     cost: { kind: 'plain' },
     handle: (request) => {
-      // The bytes of a request are views of a buffer that the connection uses again, but the metadata keeps the credentials.
-      const credentials = request.credentials.map(
-        ({ name, mechanism, iterations, salt, storedKey, serverKey }) => ({
-          name,
-          mechanism,
-          iterations,
-          salt: new Uint8Array(salt),
-          storedKey: new Uint8Array(storedKey),
-          serverKey: new Uint8Array(serverKey),
-        }),
-      );
       const work = controller
-        .propose('importScramCredentials', { ...request, credentials })
+        .propose('importScramCredentials', request)
         .then((results) => ({ results: [...results] }));
       return orRefusal(work, (code, message) => refusal(request, code, message));
     },
