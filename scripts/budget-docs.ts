@@ -15,6 +15,10 @@ const meanings: Readonly<Record<Exclude<BudgetKind, 'descriptors'>, readonly [st
   ],
   requests: ['Unfinished requests', 'Requests wait'],
   responses: ['Unsent responses', 'Fetches return less. Readers that have stopped are closed'],
+  sockets: [
+    'Receive buffers of the kernel for busy clients, on Linux 5.14 and later',
+    'The buffers shrink, which slows far producers',
+  ],
   fetchSessions: ['Fetch sessions', 'Consumers fetch without a session'],
   producers: [
     'Idempotent producers, with 105 to 265 bytes for each replica that they have written to',

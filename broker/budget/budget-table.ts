@@ -37,6 +37,7 @@ const stateShares: Record<StateKind, Share> = {
 const bufferShares: Record<BufferKind, Share> = {
   requests: { floor: 1 / 16, max: 1 / 2 },
   responses: { floor: 1 / 16, max: 1 / 4 },
+  sockets: { floor: 1 / 64, max: 1 / 6 },
   connections: { floor: 1 / 16, max: 3 / 4 },
 };
 
@@ -60,7 +61,7 @@ export type StateKind =
   | 'shares'
   | 'schemas'
   | 'fetchSessions';
-export type BufferKind = 'requests' | 'responses' | 'connections';
+export type BufferKind = 'requests' | 'responses' | 'sockets' | 'connections';
 /** `descriptors` counts the connections of clients. All others count bytes. */
 export type BudgetKind = StateKind | BufferKind | WorkKind | 'descriptors';
 

@@ -32,7 +32,7 @@ test('all budgets together stay below the limits of memory and heap, from 256 Mi
       for (const isReversed of [false, true]) {
         const table = tableOf(memoryMiB, heapShare);
         const budgets = createBudgets(table);
-        const ranks = [stateKinds, ['connections'], ['requests', 'responses'], workKinds] as const;
+        const ranks = [stateKinds, ['connections'], ['requests', 'responses', 'sockets'], workKinds] as const;
         const [state, connections, buffers, work] = ranks.map((kinds: readonly BudgetKind[]) => {
           for (const kind of isReversed ? kinds.toReversed() : kinds) {
             assert.ok(budgets[kind].room > 0, kind);

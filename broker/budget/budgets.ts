@@ -20,7 +20,9 @@ export const budgetKinds: readonly BudgetKind[] = [...clientBudgetKinds, ...work
 
 export function createBudgets(table: BudgetTable = budgetTable()): Budgets {
   const { shares, stateBytes, poolBytes } = table;
-  const workFloors = workKinds.reduce((sum, kind) => sum + shares[kind].floor, 0);
+  const floorsOf = (kinds: readonly BudgetKind[]): number =>
+    kinds.reduce((sum, kind) => sum + shares[kind].floor, 0);
+  const workFloors = floorsOf(workKinds);
   const budgets = { descriptors: new Budget(() => shares.descriptors.max) } as Record<BudgetKind, Budget>;
   const members: { readonly budget: Budget; readonly floor: number; readonly countedMax: number }[] = [];
   // A budget gives way to those of its own rank, and of the ranks before it.
@@ -44,8 +46,9 @@ export function createBudgets(table: BudgetTable = budgetTable()): Budgets {
   };
   addRank(stateKinds, stateBytes);
   // A burst of requests can wait, so it must close no connection.
-  addRank(['connections'], poolBytes - workFloors - shares.requests.floor - shares.responses.floor);
-  addRank(['requests', 'responses'], poolBytes - workFloors);
+  const trafficKinds = bufferKinds.filter((kind) => kind !== 'connections');
+  addRank(['connections'], poolBytes - workFloors - floorsOf(trafficKinds));
+  addRank(trafficKinds, poolBytes - workFloors);
   addRank(workKinds, poolBytes);
   return { ...budgets, table };
 }

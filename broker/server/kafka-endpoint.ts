@@ -33,6 +33,7 @@ import type { Budgets } from '../budget/budgets.ts';
 import { RequestMemory } from './connection/request-memory.ts';
 import { ResponseMemory } from './connection/response-memory.ts';
 import { ResponseFlusher } from './connection/response-flusher.ts';
+import { SocketMemory } from './connection/socket-memory.ts';
 import { WriterPool } from './connection/writer-pool.ts';
 import { RequestSlicer } from './request-slicer.ts';
 import { stampCheck } from './lineage-refusal.ts';
@@ -60,7 +61,7 @@ export interface EndpointOptions {
   readonly observer: RequestObserver;
   readonly pool: ChunkPool;
   /** Without it, only the limits of each connection apply. */
-  readonly memory?: Pick<Budgets, 'requests' | 'responses'>;
+  readonly memory?: Pick<Budgets, 'requests' | 'responses' | 'sockets'>;
   /** Without it, no quotas and no connection rates apply. */
   readonly throttling?: Throttling;
   /** Without it, no table of clients is kept. */
@@ -73,6 +74,7 @@ export class KafkaEndpoint {
   readonly rates: ConnectionRates | undefined;
   readonly #table: ConnectionTable;
   readonly #services: ConnectionServices;
+  readonly #sockets: SocketMemory | undefined;
   readonly #options: EndpointOptions;
   /** They end with the connections, after the tasks of the broker. */
   readonly #connectionChecks: Tasks;
@@ -94,12 +96,16 @@ export class KafkaEndpoint {
       limits,
       idleMs,
       bounds: boundsOf(options.config),
-      onSweep: () => entrance.sweep(),
+      onSweep: () => {
+        entrance.sweep();
+        this.#sockets?.sweep();
+      },
     });
     const slicer = new RequestSlicer(timers.budget, clock);
     const checkStamp = options.lineage && stampCheck(options.lineage, options.precedesMetadata === true);
     const { memory } = options;
     this.#connectionChecks = checks;
+    this.#sockets = memory && new SocketMemory(memory.sockets, clock, config.socketReceiveBufferBytes);
     const holders = () => Iterator.from(this.#table.values()).map((connection) => connection.memory);
     const requests = memory && new RequestMemory(memory.requests, holders, clock, checks);
     this.#services = {
@@ -184,6 +190,7 @@ export class KafkaEndpoint {
         table: this.#table,
         bounds: () => listenerBounds({ name, isProtected }, this.#options.config(), security?.settings()),
         rates: this.rates,
+        sockets: this.#sockets,
         traits: { hasTls: tls !== undefined, hasSasl, isProtected },
         sasl: hasSasl ? await this.#sasl(name, security) : undefined,
       });

@@ -3,7 +3,7 @@
 // TLS gets all writes in slices. Node would encrypt a whole response before it sends the first byte. With slices, the peer decrypts meanwhile, and a
 // peer that does not read holds the memory of one encrypted slice only.
 
-import type { Stream } from '../port/network.ts';
+import type { ReceiveQueue, Stream } from '../port/network.ts';
 import type { TurnBudget } from '../port/turn-budget.ts';
 import type { StreamPart } from '../port/file-ranges.ts';
 
@@ -121,6 +121,14 @@ export class SlicedStream implements Stream {
 
   dropKernelBytes(): void {
     this.#inner.dropKernelBytes?.();
+  }
+
+  receiveQueue(): ReceiveQueue | undefined {
+    return this.#inner.receiveQueue?.();
+  }
+
+  afterReceived(bytes: number, callback: () => void): void {
+    this.#inner.afterReceived?.(bytes, callback);
   }
 
   pause(): void {

@@ -11,9 +11,10 @@ import { writeSync, writevSync } from 'node:fs';
 import type net from 'node:net';
 import { withoutFirstBytes } from './byte-lists.ts';
 import { mayUseNodeInternals } from './node-internals.ts';
-import { sendQueues } from './send-queue.ts';
 import { sliceBytes } from './sliced-stream.ts';
-import type { Stream, StreamHandler } from '../port/network.ts';
+import { receiveQueueOf } from './tcp-queues/receive-queue.ts';
+import { dropUnsentAtClose, unsentBytes } from './tcp-queues/send-queue.ts';
+import type { ReceiveQueue, Stream, StreamHandler } from '../port/network.ts';
 import type { StreamPart } from '../port/file-ranges.ts';
 import type { RangeSender } from './file-ranges/range-sender.ts';
 import { type RangeSocket, RangeWrite } from './file-ranges/range-write.ts';
@@ -55,6 +56,8 @@ export class TcpStream implements Stream {
   #queuedBytes = 0;
   readonly #rangeSender: RangeSender | undefined;
   #rangeWrite: RangeWrite | undefined;
+  #bytesUntilNotice = 0;
+  #notice: (() => void) | undefined;
   #paused = false;
   #closed = false;
   #error: Error | undefined;
@@ -114,6 +117,7 @@ export class TcpStream implements Stream {
   /** Direct reads: `count` bytes are in the armed buffer. Returns false to stop reading. */
   onRead(count: number): boolean {
     if (this.#closed || this.#handler === undefined) return false;
+    if (this.#notice !== undefined && (this.#bytesUntilNotice -= count) <= 0) this.#giveNotice();
     const armed = this.#armed;
     this.#handler.onBytes(count === armed.length ? armed : armed.subarray(0, count));
     return !this.#paused && !this.#closed;
@@ -121,6 +125,7 @@ export class TcpStream implements Stream {
 
   /** Without direct reads: copies `bytes` into the buffer of the handler, if it provides one. */
   onData(bytes: Uint8Array): void {
+    if (this.#notice !== undefined && (this.#bytesUntilNotice -= bytes.length) <= 0) this.#giveNotice();
     let rest = bytes;
     while (rest.length > 0 && !this.#closed && this.#handler !== undefined) {
       if (this.#paused) {
@@ -231,17 +236,32 @@ export class TcpStream implements Stream {
   }
 
   kernelBytes(): number {
-    const descriptor = this.#openDescriptor();
-    return descriptor < 0 ? 0 : sendQueues().bytesOf(descriptor);
+    const descriptor = this.openDescriptor();
+    return descriptor < 0 ? 0 : unsentBytes(descriptor);
   }
 
   dropKernelBytes(): void {
-    const descriptor = this.#openDescriptor();
-    if (descriptor >= 0) sendQueues().dropAtClose(descriptor);
+    const descriptor = this.openDescriptor();
+    if (descriptor >= 0) dropUnsentAtClose(descriptor);
+  }
+
+  receiveQueue(): ReceiveQueue | undefined {
+    return receiveQueueOf(this);
+  }
+
+  afterReceived(bytes: number, callback: () => void): void {
+    this.#bytesUntilNotice = Math.ceil(bytes);
+    this.#notice = callback;
+  }
+
+  #giveNotice(): void {
+    const notice = this.#notice;
+    this.#notice = undefined;
+    notice?.();
   }
 
   /** Also that below TLS. */
-  #openDescriptor(): number {
+  openDescriptor(): number {
     return this.#socket.destroyed ? -1 : (handleOf(this.#socket)?.fd ?? -1);
   }
 

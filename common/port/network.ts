@@ -44,6 +44,10 @@ export interface Stream {
   kernelBytes?(): number;
   /** Makes the following `destroy` drop those bytes too. */
   dropKernelBytes?(): void;
+  /** Returns undefined if the system does not let the program size that queue. */
+  receiveQueue?(): ReceiveQueue | undefined;
+  /** Calls back once, when about `bytes` more have been received. It replaces an earlier call. */
+  afterReceived?(bytes: number, callback: () => void): void;
   /** Holds back the bytes of the peer, and the end of its side. A failure is still reported. */
   pause(): void;
   resume(): void;
@@ -51,6 +55,25 @@ export interface Stream {
   end(): void;
   /** Closes at once. */
   destroy(): void;
+}
+
+export interface ReceiveQueueState {
+  /** The memory of the bytes that wait. */
+  readonly queuedBytes: number;
+  /** The largest packet that the peer may send. */
+  readonly segmentBytes: number;
+  /** The shortest of the recent round trips. */
+  readonly roundTripMs: number;
+}
+
+/** The bytes that the kernel has received for a stream, until they are read. Each method costs system calls. */
+export interface ReceiveQueue {
+  readonly isPaused: boolean;
+  measure(): ReceiveQueueState;
+  /** Limits the memory of the queue. The peer may send about half as much in a round trip. Returns the limit that the kernel has set. */
+  resize(bytes: number): number;
+  /** The kernel chooses the size again. */
+  release(): void;
 }
 
 export interface Listener {

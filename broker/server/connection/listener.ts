@@ -10,6 +10,7 @@ import type { ListenerBounds } from './listener-bounds.ts';
 import type { ConnectionRates } from '../quota/connection-rates.ts';
 import type { ListenerTraits } from '../entry/entrance.ts';
 import type { SaslListener } from './sasl-session.ts';
+import type { SocketMemory } from './socket-memory.ts';
 
 const pollMs = 10;
 
@@ -23,6 +24,8 @@ export interface KafkaListenerOptions {
   /** The current limits of this listener. Without them, only those of `table` apply. */
   readonly bounds?: () => ListenerBounds;
   readonly rates?: ConnectionRates | undefined;
+  /** Without it, the kernel sizes the receive queues. */
+  readonly sockets?: SocketMemory | undefined;
   readonly traits?: ListenerTraits;
   /** Undefined if the listener does not use SASL. */
   readonly sasl?: SaslListener | undefined;
@@ -82,6 +85,7 @@ export class KafkaListener {
     });
     connection.throttle?.delay(verdict);
     table.add(connection);
+    this.#options.sockets?.add(connection, stream);
     services.observer.onConnection(name);
     this.#connections.add(connection);
     if (traits !== undefined && services.entrance?.add(connection, traits) === false)
@@ -102,6 +106,7 @@ export class KafkaListener {
 
   #forget(connection: Connection): void {
     this.#options.table.remove(connection);
+    this.#options.sockets?.remove(connection);
     this.#options.services.entrance?.remove(connection);
     this.#connections.delete(connection);
     if (this.#connections.size === 0) this.#onEmpty?.();

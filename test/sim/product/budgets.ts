@@ -33,6 +33,7 @@ export function tinyBudgets(seed: number): BudgetTable {
     uploads: prng.pick([1024, 8192]) * kib,
     downloads: prng.pick([256, 2048]) * kib,
     pointCopies: 1,
+    sockets: prng.pick([16, 512]) * kib,
   });
 }
 

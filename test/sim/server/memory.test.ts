@@ -83,7 +83,7 @@ class Bench {
 
 /** Each story must stay within the budget, and leave nothing in it. */
 function story(
-  kind: 'requests' | 'responses',
+  kind: 'requests' | 'responses' | 'sockets',
   title: string,
   tell: (bench: Bench, budget: Budget) => Promise<void>,
 ): void {
@@ -190,6 +190,21 @@ story(
     bench.cluster.machine(2).resume();
     await bench.world.sleep(2_000);
     assert.equal(await bench.good.highWatermark('large'), 45);
+  },
+);
+
+story(
+  'sockets',
+  'the receive queues of many producers shrink, and all records are stored',
+  async (bench, budget) => {
+    const frame = frameOf(produceApi, 9, produceOf('large', batch));
+    for (const _ of zeros(50)) {
+      await bench.open(Buffer.concat([frame, frame]));
+      await bench.world.sleep(200);
+    }
+    assert.equal(nameOfClient(budget.largest(1)[0]!.client).clientId, 'faulty');
+    await bench.world.sleep(2_000);
+    assert.equal(await bench.good.highWatermark('large'), 105);
   },
 );
 

@@ -15,7 +15,7 @@
 
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import type { Prng } from '../../../common/base/prng.ts';
-import type { Stream, StreamHandler } from '../../../common/port/network.ts';
+import type { ReceiveQueue, Stream, StreamHandler } from '../../../common/port/network.ts';
 import type { Timers } from '../../../common/port/timers.ts';
 import type { SimLinks, SimRoute } from './sim-links.ts';
 import { SimProcess } from './sim-process.ts';
@@ -84,6 +84,9 @@ export class SimStream implements Stream {
   /** Bytes that were read here while the link back to the sender was cut. */
   #unacknowledged = 0;
   #arrived: Uint8Array[] = [];
+  /** The limit for the bytes that the peer has on their way to this handler. */
+  #windowBytes: number;
+  #notice: { bytes: number; readonly callback: () => void } | undefined;
   #paused = false;
   #reading = false;
   /** No more writes are accepted. */
@@ -98,6 +101,7 @@ export class SimStream implements Stream {
   constructor(wire: SimWire, host: SimHost, address: SimAddress, route: SimRoute) {
     this.#route = route;
     this.#wire = wire;
+    this.#windowBytes = wire.windowBytes;
     this.#host = host;
     this.remoteAddress = address.address;
     this.remotePort = address.port;
@@ -185,6 +189,33 @@ export class SimStream implements Stream {
     return this.#queuedBytes + this.#lateBytes;
   }
 
+  /** A simulated packet has no overhead, so the size is the window, up to that of the network. All peers count as near. */
+  receiveQueue(): ReceiveQueue {
+    const isPaused = (): boolean => this.#paused;
+    const setWindow = (bytes: number): number => {
+      const before = this.#windowBytes;
+      this.#windowBytes = Math.min(bytes, this.#wire.windowBytes);
+      if (this.#windowBytes > before) this.#peer?.onRead(0);
+      return bytes;
+    };
+    return {
+      get isPaused() {
+        return isPaused();
+      },
+      measure: () => ({
+        queuedBytes: this.#arrived.reduce((sum, { length }) => sum + length, 0),
+        segmentBytes: 1_460,
+        roundTripMs: 0,
+      }),
+      resize: (bytes) => setWindow(Math.floor(bytes)),
+      release: () => void setWindow(this.#wire.windowBytes),
+    };
+  }
+
+  afterReceived(bytes: number, callback: () => void): void {
+    this.#notice = { bytes, callback };
+  }
+
   pause(): void {
     this.#paused = true;
   }
@@ -217,7 +248,8 @@ export class SimStream implements Stream {
   #pump(): void {
     const { timers } = this.#host;
     if (timers instanceof SimProcess && timers.isFrozen) return timers.deliver(() => this.#pump());
-    const { windowBytes, prng, splitsFrames } = this.#wire;
+    const { prng, splitsFrames } = this.#wire;
+    const windowBytes = (this.#peer ?? this).#windowBytes;
     // Like a kernel, does not fill small gaps in the window, since all pieces would become tiny.
     const roomBytes = windowBytes - this.#windowUsed;
     if (roomBytes < Math.min(windowBytes / 4, this.#queuedBytes)) return;
@@ -345,6 +377,11 @@ export class SimStream implements Stream {
     target.set(first.subarray(0, count));
     if (count === first.length) this.#arrived.shift();
     else this.#arrived[0] = first.subarray(count);
+    const notice = this.#notice;
+    if (notice !== undefined && (notice.bytes -= count) <= 0) {
+      this.#notice = undefined;
+      notice.callback();
+    }
     handler.onBytes(target.subarray(0, count));
     if (target === shared) shared.fill(0xee, 0, count);
     this.#acknowledge(count);

@@ -289,8 +289,7 @@ export const brokerEndpointConfigDefinitions = [
     importance: 'high',
     scope: 'read-only',
     documentation:
-      'Receive buffer of the kernel for each connection; -1 is the default of the operating system.',
-    noEffect: 'the operating system sets the size',
+      'Largest receive buffer of the kernel for a connection of a client. With the default or -1, only the budget `sockets` limits it. Needs Linux 5.14 or later.',
   },
   {
     name: 'socket.request.max.bytes',
