@@ -232,7 +232,11 @@ test(`librdkafka stores each record once and in order across ${crashRounds} cras
   let given = 0;
   let crashes = 0;
   const writing = kcatWriting(topic, () => crashes === crashRounds);
+  const logEnd = (): Promise<number> => broker().client.highWatermark(topic);
   for (; crashes < crashRounds; crashes++) {
+    // A crash proves nothing while kcat is still connecting.
+    const before = await logEnd();
+    await eventually(logEnd, (end) => end > before);
     await sleep(150 + 37 * crashes);
     for (let count = 0; count < 3; count++, given++) ids.add((await broker().client.producerId()).producerId);
     await broker().restart('kill');
