@@ -8,6 +8,7 @@
  * CI has 6 kills, and the long form 12 times its scale. CAUDAL_SEED sets their times.
  */
 import assert from 'node:assert/strict';
+import { globSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Prng } from '../../../common/base/prng.ts';
@@ -155,6 +156,8 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
     const missing = writers
       .filter(({ acknowledged }) => acknowledged < kills * recordsPerKillMin)
       .map(({ name, acknowledged, words }) => `${name} got ${acknowledged} records through:\n${words}`);
+    if (globSync('durable-0/*.log', { cwd: broker.dataFolder }).length < 2)
+      missing.push('no segment has rolled');
     if (observer.recordsDeleted === 0) missing.push('no records were deleted');
     if (observer.producerIds.length <= kills) missing.push(`${observer.producerIds.length} producer ids`);
     if (churn.lives <= kills / 10) missing.push(`the churned topic was created ${churn.lives} times`);
