@@ -98,7 +98,7 @@ describe('from installation to removal', { skip }, () => {
       if (isLongForm) describeSafety(shared);
       describeRepair(shared);
       describeVolumes(shared);
-      if (isLongForm) describeEdge(shared);
+      describeEdge(shared);
       if (isLongForm) describeTeams(shared);
       describeBundle(shared);
     });
