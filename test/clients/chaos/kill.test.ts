@@ -46,7 +46,8 @@ const seed = freshSeed();
 const lifeMs = { min: 50, max: 600 } as const;
 const auditEvery = isLongForm ? 10 : 5;
 const stopEvery = 3;
-const earlyEvery = 6;
+/** No multiple of `stopEvery`, so that most of these kills meet a recovery after a crash. */
+const earlyEvery = 5;
 /** Minimum number of acknowledged records per writer and kill. With fewer, the run proves nothing. */
 const recordsPerKillMin = 5;
 /** A long run writes more slowly, so that its history fits in memory. CI writes at half the rate. */
