@@ -36,12 +36,16 @@ export class FollowerProgress {
   #caughtUpAt: MonotonicMs;
   #lastFetchAt: MonotonicMs;
   #endAtLastFetch = -1;
+  /** The end of the log at an earlier fetch, and the time of that fetch. Both stay until the follower has reached that end. */
+  #awaitedEnd = -1;
+  #awaitedSince: MonotonicMs;
 
   /** A new leader gives each follower the whole lag time, from `now` on. */
   constructor(id: BrokerId, now: MonotonicMs) {
     this.id = id;
     this.#caughtUpAt = now;
     this.#lastFetchAt = now;
+    this.#awaitedSince = now;
   }
 
   get lastFetchAt(): MonotonicMs {
@@ -54,10 +58,16 @@ export class FollowerProgress {
   }
 
   onFetch({ fetchOffset, logStartOffset, brokerEpoch, logEndOffset, now }: FollowerFetch): void {
-    // Under constant load, a follower never reaches the present end. It keeps up if it reaches the end of its last fetch.
+    // Under constant load, a follower never reaches the present end. It keeps up if it reaches the end of an earlier fetch.
+    // That may take several fetches, because a follower with a slow disk asks for little at a time.
     if (fetchOffset >= logEndOffset) this.#caughtUpAt = now;
     else if (this.#endAtLastFetch >= 0 && fetchOffset >= this.#endAtLastFetch)
       this.#caughtUpAt = this.#lastFetchAt;
+    else if (this.#awaitedEnd >= 0 && fetchOffset >= this.#awaitedEnd) this.#caughtUpAt = this.#awaitedSince;
+    if (fetchOffset >= this.#awaitedEnd) {
+      this.#awaitedEnd = logEndOffset;
+      this.#awaitedSince = now;
+    }
     this.replicatedOffset = fetchOffset;
     this.logStartOffset = logStartOffset;
     this.brokerEpoch = brokerEpoch;

@@ -9,7 +9,6 @@ import { ScriptedCluster } from '../scenario/scripted-cluster.ts';
 import { brokerPort } from '../world/sim-broker.ts';
 import { rawClientAt } from '../world/sim-request.ts';
 
-const partitions = 12;
 const batchOfBytes = (bytes: number): Uint8Array =>
   batchOf([record(new Uint8Array(bytes), { timestamp: -1 })]);
 const large = batchOfBytes(100_000);
@@ -20,13 +19,26 @@ interface Backfill {
   readonly replicas: readonly number[];
   readonly acks: number;
   readonly warmUpMs?: number;
+  readonly partitions?: number;
+  /** Requests of each connection. */
+  readonly inFlight?: number;
+  readonly settings?: readonly string[];
   /** Of each disk, by the ID of its broker. */
   readonly disks: Readonly<Record<number, { readonly bytesPerMs?: number; readonly flushMs?: number }>>;
 }
 
-/** Broker 1 leads. The backfill has four connections with 16 requests in flight each. */
-function run({ replicas, acks, disks, warmUpMs = 1_000 }: Backfill): Promise<{ slowestMs: number; bytesPerMs: number }> {
+interface Outcome {
+  readonly slowestMs: number;
+  readonly bytesPerMs: number;
+  /** Each state that the in-sync replicas of the backfill have had. */
+  readonly isrs: readonly string[];
+}
+
+/** Broker 1 leads. The backfill has four connections. */
+function run(options: Backfill): Promise<Outcome> {
+  const { replicas, acks, disks, warmUpMs = 1_000, partitions = 12, inFlight = 16, settings = [] } = options;
   const cluster = new ScriptedCluster(1);
+  cluster.settings.push(...settings);
   const { world } = cluster;
   const { ports } = world.machine('10.9.0.1');
   const host = cluster.machine(1).address;
@@ -38,6 +50,12 @@ function run({ replicas, acks, disks, warmUpMs = 1_000 }: Backfill): Promise<{ s
     await client.createTopic('large', { replicas: Array.from({ length: partitions }, () => [...replicas]) });
     await client.createTopic('small', { replicas: [[...replicas]] });
     for (const [id, disk] of Object.entries(disks)) Object.assign(cluster.machine(Number(id)).device, disk);
+    const isrs = cluster.history(1, ({ topics }) =>
+      topics.visibleByName
+        .get('large')!
+        .partitions.map(({ isr }) => isr.join('+'))
+        .join(' '),
+    );
     const from = cluster.nowMs + warmUpMs;
     const until = from + measuredMs;
     const counts = { sent: 0, measured: 0 };
@@ -55,7 +73,9 @@ function run({ replicas, acks, disks, warmUpMs = 1_000 }: Backfill): Promise<{ s
       }
     };
     const connections = await Promise.all([1, 2, 3, 4].map(() => connect('backfill')));
-    const backfill = Promise.all(connections.flatMap((one) => Array.from({ length: 16 }, () => fill(one))));
+    const backfill = Promise.all(
+      connections.flatMap((one) => Array.from({ length: inFlight }, () => fill(one))),
+    );
     const own = await connect('shop');
     let slowestMs = 0;
     await world.sleep(warmUpMs);
@@ -72,7 +92,7 @@ function run({ replicas, acks, disks, warmUpMs = 1_000 }: Backfill): Promise<{ s
     for (let partition = 0; partition < partitions; partition++)
       stored += await client.highWatermark('large', partition);
     assert.equal(stored, counts.sent);
-    return { slowestMs, bytesPerMs: (counts.measured * large.length) / measuredMs };
+    return { slowestMs, bytesPerMs: (counts.measured * large.length) / measuredMs, isrs };
   });
 }
 
@@ -93,6 +113,24 @@ for (const [title, backfill] of Object.entries<Backfill>({
   });
 
 test('a backfill fills whole write groups on a disk whose syncs take long', async () => {
-  const { bytesPerMs } = await run({ replicas: [1], acks: -1, disks: { 1: { flushMs: 80 } }, warmUpMs: 3_000 });
+  const { bytesPerMs } = await run({
+    replicas: [1],
+    acks: -1,
+    disks: { 1: { flushMs: 80 } },
+    warmUpMs: 3_000,
+  });
   assert.ok(bytesPerMs > (0.85 * 1_000_000) / 80, `the backfill wrote ${bytesPerMs} bytes a millisecond`);
+});
+
+test('a follower stays in sync although it needs several fetches for the waiting writes of a partition', async () => {
+  const { isrs } = await run({
+    replicas: [1, 2],
+    acks: -1,
+    disks: { 2: slow },
+    partitions: 2,
+    inFlight: 4,
+    warmUpMs: 4_000,
+    settings: ['replica.lag.time.max.ms=2000'],
+  });
+  assert.deepEqual(isrs, ['1+2 1+2']);
 });
