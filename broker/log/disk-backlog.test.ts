@@ -16,6 +16,12 @@ class Bench {
     bytesMax: () => 32 * mib,
   });
 
+  /** The disk has shown the time of a sync. */
+  constructor(firstWrite = { bytes: 100, ms: 2 }) {
+    this.append(firstWrite.bytes);
+    this.syncAfter(firstWrite.ms);
+  }
+
   append(bytes: number): void {
     this.backlog.measure(() => {
       this.unsyncedBytes += bytes;
@@ -69,6 +75,11 @@ test('slow syncs enlarge the window only until the disk shows a faster one', () 
   assertNear(bench.backlog.windowBytes, 12_000_000);
   smallWrite(2);
   assertNear(bench.backlog.windowBytes, 1_000_000);
+});
+
+test('a disk with slow syncs that has had only large writes gets more than two of them', () => {
+  const { backlog } = new Bench({ bytes: mib, ms: 80 });
+  assert.ok(backlog.windowBytes > 2 * mib, `${backlog.windowBytes} bytes`);
 });
 
 test('a follower fetches more over a distant link, and less while others fill the disk', () => {

@@ -43,8 +43,9 @@ export class DiskBacklog {
   #askedAt: number | undefined;
   /** Recent work. Its start is a guess. */
   #work = { bytes: 2 << 20, ms: targetMs };
-  #syncMs = 0;
-  #smallRoundsMs: readonly [number, number] = [0, 0];
+  /** A disk counts as slow until a write proves otherwise. A broker may meet a backfill right after its start. */
+  #syncMs = stalledMs;
+  #smallRoundsMs: readonly [number, number] = [stalledMs, stalledMs];
   /** The start of the write that is in flight. */
   #writeBeganAt = 0;
 
