@@ -36,8 +36,8 @@ export interface Measure {
   readonly oursOnly?: boolean;
 }
 
-/** Rates are better when they are higher. All other figures are costs: time, memory or CPU. */
-export const isRate = (unit: string): boolean => unit.endsWith('/s');
+/** Rates and their shares are better when they are higher. All other figures are costs: time, memory or CPU. */
+export const isRate = (unit: string): boolean => unit.endsWith('/s') || unit === '% of the best rate';
 
 export interface Reading {
   readonly figures: Readonly<Record<string, number>>;

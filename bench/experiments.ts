@@ -6,6 +6,8 @@ import type { Experiment } from './experiment.ts';
 import { fleetOnOwnClusters, fleetOnSharedClusters } from './fleet/rows.ts';
 import type { Options } from './options.ts';
 import { backfills } from './overload/backfill.ts';
+import { overload } from './overload/overload.ts';
+import { replayAndKill } from './overload/replay-and-kill.ts';
 import { accidents } from './rows/accidents.ts';
 import { catchUp } from './rows/catch-up.ts';
 import { failover } from './rows/failover.ts';
@@ -38,6 +40,8 @@ export const experiments: readonly Experiment[] = [
   powerCut,
   sickBroker,
   accidents,
+  overload,
+  replayAndKill,
   backfills,
 ].flat();
 

@@ -13,6 +13,8 @@ import { figure, markdownTable } from '../figures.ts';
 import { fleetOnOwnClusters } from '../fleet/rows.ts';
 import type { BuildOptions, ComparedBuilds, Options } from '../options.ts';
 import { backfills } from '../overload/backfill.ts';
+import { overload } from '../overload/overload.ts';
+import { replayAndKill } from '../overload/replay-and-kill.ts';
 import { firstRead } from '../rows/first-read.ts';
 import { limitedVolume } from '../rows/limited-volume.ts';
 import { start } from '../rows/start.ts';
@@ -27,6 +29,8 @@ const comparable: readonly Experiment[] = [
   start,
   firstRead,
   limitedVolume,
+  overload,
+  replayAndKill,
   ...backfills,
 ];
 

@@ -27,6 +27,9 @@ export const floodCommands = {
   librdkafka: async (): Promise<string[]> => [await pythonInterpreter(), beside('flood.py')],
 } as const;
 
+/** A cluster that has written nothing still gets its overload. */
+const possibleMBPerSecondMin = 1;
+
 export const floodLogin = { user: 'flood', password: 'flood-secret' } as const;
 
 export interface FloodKind {
@@ -65,7 +68,21 @@ export class Flood {
     await this.#load.ask(`${producers} ${Math.round(gapNs)}`);
   }
 
-  /** Ends the load of franz-go, and looks for each acknowledged record in the topic. */
+  moderately(): Promise<void> {
+    return this.offer(2);
+  }
+
+  /** Each producer offers half of the possible rate. So more load also means more buffers and connections. */
+  overload(factor: number, possibleMBPerSecond: number): Promise<void> {
+    return this.offer(2 * factor, factor * Math.max(possibleMBPerSecond, possibleMBPerSecondMin));
+  }
+
+  /** Only for franz-go. It drops the records in its buffers. */
+  async stop(): Promise<void> {
+    await this.#load.ask('stop');
+  }
+
+  /** Only for franz-go, after `stop`. It looks for each acknowledged record in the topic. */
   async audit(): Promise<{ acknowledged: number; missing: number }> {
     return JSON.parse(await this.#load.ask('audit')) as { acknowledged: number; missing: number };
   }

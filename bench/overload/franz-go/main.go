@@ -1,5 +1,5 @@
 // Producers of franz-go for an overload. ../flood.ts describes the arguments and the lines that this program reads and prints.
-// The key of a record is its number, so that the program can look for all acknowledged records in the topic.
+// The key of a record is its number, so that the lines "stop" and "audit" can look for all acknowledged records in the topic.
 package main
 
 import (
@@ -138,13 +138,17 @@ func main() {
 	defer stop()
 	var producers []*kgo.Client
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-		if lines.Text() == "audit" {
+		switch lines.Text() {
+		case "stop":
 			stop()
 			for _, producer := range producers {
 				producer.Close()
 			}
+			fmt.Println("stopped")
+			continue
+		case "audit":
 			audit()
-			return
+			continue
 		}
 		var count, gap int64
 		_, err := fmt.Sscan(lines.Text(), &count, &gap)
