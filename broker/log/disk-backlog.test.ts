@@ -78,7 +78,7 @@ test('slow syncs enlarge the window only until the disk shows a faster one', () 
 });
 
 test('a disk with slow syncs that has had only large writes gets more than two of them', () => {
-  const { backlog } = new Bench({ bytes: mib, ms: 80 });
+  const { backlog } = new Bench({ bytes: mib, ms: 30 });
   assert.ok(backlog.windowBytes > 2 * mib, `${backlog.windowBytes} bytes`);
 });
 

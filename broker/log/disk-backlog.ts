@@ -9,6 +9,8 @@ const targetMs = 25;
 const windowBytesMin = 128 << 10;
 /** Such a round shows how long one sync takes. */
 const smallRoundBytes = 2 * windowBytesMin;
+/** The guess before the first write, as for a hard disk. A broker may meet a backfill right after its start, and see no small write. */
+const firstSyncMs = 25;
 /** After this time of work, a round counts half for the rate. It spans the bursts and pauses of a throttled volume. */
 const halfLifeMs = 200;
 /** Without progress for this time, the disk is stalled or full. Writes then need an answer more than a short queue. */
@@ -43,9 +45,8 @@ export class DiskBacklog {
   #askedAt: number | undefined;
   /** Recent work. Its start is a guess. */
   #work = { bytes: 2 << 20, ms: targetMs };
-  /** A disk counts as slow until a write proves otherwise. A broker may meet a backfill right after its start. */
-  #syncMs = stalledMs;
-  #smallRoundsMs: readonly [number, number] = [stalledMs, stalledMs];
+  #syncMs = firstSyncMs;
+  #smallRoundsMs: readonly [number, number] = [firstSyncMs, firstSyncMs];
   /** The start of the write that is in flight. */
   #writeBeganAt = 0;
 
