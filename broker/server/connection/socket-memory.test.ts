@@ -22,6 +22,7 @@ class FakeSocket implements ReceiveQueue, ReceiveQueueState {
   isPaused = false;
   isFollower = false;
   #onStep: (() => void) | undefined;
+  #bytesUntilStep = 0;
 
   constructor(name: string, roundTripMs: number) {
     this.memory = { clientKey: clientKey(name) };
@@ -34,8 +35,17 @@ class FakeSocket implements ReceiveQueue, ReceiveQueueState {
     onStep?.();
   }
 
+  /** Receives what the size allows in one round trip. */
+  receiveWindow(): void {
+    for (let left = Number(this.sizeBytes) / 2; left >= this.segmentBytes; left -= this.segmentBytes)
+      if ((this.#bytesUntilStep -= this.segmentBytes) <= 0) this.step();
+  }
+
   receiveQueue = (): ReceiveQueue => this;
-  afterReceived = (_: number, callback: () => void): void => void (this.#onStep = callback);
+  afterReceived = (bytes: number, callback: () => void): void => {
+    this.#bytesUntilStep = bytes;
+    this.#onStep = callback;
+  };
   measure = (): ReceiveQueueState => this;
   resize = (bytes: number): number => (this.sizeBytes = Math.floor(bytes));
   release = (): void => void (this.sizeBytes = 'released');
@@ -128,6 +138,24 @@ test('a producer that has become quiet keeps its size until another one needs it
   bench.send(second, 10);
   assert.ok(sumOf(first) < limit / 100 && sumOf(second) > 0.45 * limit);
 });
+
+for (const roundTripMs of [20, 150, 600])
+  test(`a producer at ${roundTripMs} ms whose quiet queue was shrunk grows it again within 30 round trips`, () => {
+    const bench = new Bench();
+    const far = bench.open(1, roundTripMs);
+    bench.send(far, 10);
+    bench.sweepAfter(60_000);
+    const others = bench.open(12, 100);
+    bench.send(others, 10);
+    bench.sweepAfter(100);
+    assert.equal(sumOf(far), 16 * kib);
+    for (const socket of others) bench.memory.remove(socket);
+    for (let count = 0; count < 30; count++) {
+      bench.nowMs += roundTripMs;
+      far[0]!.receiveWindow();
+    }
+    assert.equal(sumOf(far), limit / 2);
+  });
 
 test('paused connections count once their queues fill, and until their bytes are read', () => {
   const bench = new Bench();

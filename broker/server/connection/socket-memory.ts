@@ -16,7 +16,7 @@ const initialBytes = 128 << 10;
 const sizeBytesMin = 16 << 10;
 /** A connection is checked each time that it has received a quarter of its size, and at least so much. */
 const stepBytesMin = 32 << 10;
-/** A connection is busy if such a step takes less than this time and two round trips. */
+/** A connection is busy if such a step takes less than this time, and two round trips for each quarter of its size. */
 const busyMs = 250;
 const quietMs = 2_000;
 /** A client can make its round trip look longer. */
@@ -95,13 +95,16 @@ export class SocketMemory {
       const quietWeight = socket.sizeBytes > initialBytes ? 1 : 0;
       this.#charge(socket, isQuiet ? quietWeight : Math.max(1, socket.weight), queuedBytes);
       if (socket.weight === 0) continue;
-      this.#shrink(socket, this.#shareOf(socket, segmentBytes), isQuiet ? 0 : socket.sizeBytes);
+      const { sizeBytes } = socket;
+      this.#shrink(socket, this.#shareOf(socket, segmentBytes), isQuiet ? 0 : sizeBytes);
+      // A step of the former size could take a minute now.
+      if (socket.sizeBytes < sizeBytes) this.#awaitStep(socket);
       this.#charge(socket, socket.weight, queuedBytes);
     }
   }
 
   #awaitStep(socket: SizedSocket): void {
-    socket.stream.afterReceived?.(Math.max(stepBytesMin, socket.sizeBytes / 4), () => this.#onStep(socket));
+    socket.stream.afterReceived?.(stepBytesOf(socket), () => this.#onStep(socket));
   }
 
   #onStep(socket: SizedSocket): void {
@@ -109,7 +112,8 @@ export class SocketMemory {
     const { queuedBytes, segmentBytes, roundTripMs } = socket.queue.measure();
     const now = this.#clock.monotonic();
     const weight = Math.min(roundTripMsMax, Math.max(1, Math.round(roundTripMs)));
-    const isBusy = now - socket.stepAt < busyMs + 2 * weight;
+    const quarters = stepBytesOf(socket) / (socket.sizeBytes / 4);
+    const isBusy = now - socket.stepAt < busyMs + 2 * weight * quarters;
     socket.stepAt = now;
     if (isBusy) this.#charge(socket, weight, queuedBytes);
     if (socket.weight > 0) {
@@ -160,6 +164,8 @@ export class SocketMemory {
     this.#budget.charge(socket.chargedBytes);
   }
 }
+
+const stepBytesOf = ({ sizeBytes }: SizedSocket): number => Math.max(stepBytesMin, sizeBytes / 4);
 
 /** TCP stalls in a window that is smaller than a segment. On loopback, a segment has 64 KiB. */
 const leastBytes = (segmentBytes: number): number =>
