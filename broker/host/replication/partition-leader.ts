@@ -284,10 +284,8 @@ export class PartitionLeader implements RuledLeader {
     this.#await(this.#ownAcks, offset, waiter, slot);
   }
 
-  /** Call it when `hasLeft` of a waiter has become true. */
   onWaiterLeft(): void {
-    this.#acks.onWaiterLeft();
-    this.#ownAcks.onWaiterLeft();
+    for (const queue of [this.#acks, this.#ownAcks]) queue.onWaiterLeft();
   }
 
   /** Calls the waiter when all in-sync replicas have the current log start offset, possibly before this method returns. */
