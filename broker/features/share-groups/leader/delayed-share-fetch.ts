@@ -83,8 +83,8 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
 
   #holdResults(): void {
     const results = [...this.#results.values()];
-    if (isScattered(results))
-      for (const one of results) Object.assign(one, gathered(one, this.#dependencies.readPath.pool));
+    const copies = isScattered(results) ? gathered(results, this.#dependencies.readPath.pool) : [];
+    for (const [at, copy] of copies.entries()) Object.assign(results[at]!, copy);
     this.#terms.room?.hold(results.reduce((sum, one) => sum + memoryOf(one), 0));
   }
 

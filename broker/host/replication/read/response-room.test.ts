@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ChunkPool } from '../../../../common/base/chunk.ts';
+import { ChunkPool, releaseChunks } from '../../../../common/base/chunk.ts';
 import { type ReadResult, releaseRead } from '../../../log/read/read-result.ts';
 import { readWithin } from './response-room.ts';
 
@@ -33,6 +33,31 @@ test('a response with a small part of many chunks keeps only the memory that it 
   assert.equal(pool.usedBytes, chargedBytes);
   assert.ok(Buffer.concat(sent.parts).equals(Buffer.concat(found.parts)));
   releaseRead(sent);
+  assert.equal(pool.usedBytes, 0);
+});
+
+test('a response with a few bytes of many partitions keeps no more than it is charged', () => {
+  const pool = new ChunkPool({ chunkBytesMin: 4096, freeBytesMax: 0 });
+  const cached = Array.from({ length: 4 }, () => pool.take(chunkBytes));
+  const found = Array.from({ length: 2_000 }, (_, at) => {
+    const chunk = cached[at % cached.length]!;
+    chunk.retain();
+    const part = chunk.bytes.subarray(100 * at, 100 * (at + 1)).fill(at);
+    return { read: { parts: [part], chunks: [chunk], bytes: 100 } };
+  });
+  releaseChunks(cached);
+  let chargedBytes = 0;
+  const sent = readWithin<{ read: ReadResult }>(
+    { take: (bytes) => bytes, hold: (bytes) => void (chargedBytes = bytes) },
+    { pool, maxBytes: Infinity, unread: () => [], read: () => found },
+  );
+  assert.ok(Array.isArray(sent));
+  assert.ok(pool.usedBytes <= chargedBytes, `${pool.usedBytes} bytes are kept, ${chargedBytes} charged`);
+  sent.forEach(({ read }, at) => {
+    assert.ok(Buffer.concat(read.parts).equals(Buffer.alloc(100, at)));
+    assert.ok(pool.usedBytes > 0);
+    releaseRead(read);
+  });
   assert.equal(pool.usedBytes, 0);
 });
 

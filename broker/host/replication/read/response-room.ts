@@ -75,8 +75,9 @@ export function readWithin<Result extends { readonly read: ReadResult }>(
   planned: PlannedRead<Result>,
 ): Result[] | Promise<Result[]> {
   const hold = (found: Result[]): Result[] => {
-    const results = isScattered(found.map((one) => one.read))
-      ? found.map((one) => ({ ...one, read: { ...one.read, ...gathered(one.read, planned.pool) } }))
+    const reads = found.map((one) => one.read);
+    const results = isScattered(reads)
+      ? gathered(reads, planned.pool).map((copy, at) => ({ ...found[at]!, read: { ...reads[at]!, ...copy } }))
       : found;
     let bytes = 0;
     for (const result of results) if (result.read.bytes > 0) bytes += memoryOf(result.read);

@@ -24,17 +24,28 @@ export function isScattered(reads: readonly HeldRecords[]): boolean {
   return chunkBytes > keptBytesMax(bytes);
 }
 
-/** Copies the records into a chunk of their own, and releases their former chunks. Undefined if they have none. */
+/**
+ * Copies the records of all reads into one chunk, and releases their former chunks. Each result has one reference to it. A result is
+ * undefined if its read has no records in chunks.
+ */
 export function gathered(
-  { parts, bytes, chunks }: HeldRecords,
+  reads: readonly HeldRecords[],
   pool: ChunkPool,
-): Pick<HeldRecords, 'parts' | 'chunks'> | undefined {
-  if (chunks.length === 0 || bytes === 0) return undefined;
-  const chunk = pool.take(bytes);
-  for (const part of parts) {
-    chunk.bytes.set(part, chunk.used);
-    chunk.used += part.length;
-  }
-  releaseChunks(chunks);
-  return { parts: [chunk.bytes.subarray(0, bytes)], chunks: [chunk] };
+): (Pick<HeldRecords, 'parts' | 'chunks'> | undefined)[] {
+  const chunk = pool.take(reads.reduce((sum, read) => sum + bytesInChunks(read), 0));
+  const copies = reads.map((read) => {
+    if (bytesInChunks(read) === 0) return undefined;
+    const start = chunk.used;
+    for (const part of read.parts) {
+      chunk.bytes.set(part, chunk.used);
+      chunk.used += part.length;
+    }
+    releaseChunks(read.chunks);
+    chunk.retain();
+    return { parts: [chunk.bytes.subarray(start, chunk.used)], chunks: [chunk] };
+  });
+  chunk.release();
+  return copies;
 }
+
+const bytesInChunks = ({ bytes, chunks }: HeldRecords): number => (chunks.length === 0 ? 0 : bytes);
