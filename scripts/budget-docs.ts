@@ -24,7 +24,10 @@ const meanings: Readonly<Record<Exclude<BudgetKind, 'descriptors'>, readonly [st
     'Idempotent producers, with 105 to 265 bytes for each replica that they have written to',
     'New producers get NOT_ENOUGH_REPLICAS. Idle ones expire early',
   ],
-  transactions: ['Transactional ids', 'New ids get COORDINATOR_LOAD_IN_PROGRESS. Unused ones expire early'],
+  transactions: [
+    'Transactional ids',
+    'The oldest numbered ids expire early. If none may expire, new ids get COORDINATOR_LOAD_IN_PROGRESS',
+  ],
   groups: [
     'Groups, members and offsets. An idle group with one offset counts 0.9 kB, and up to twice that in a cluster',
     'New ones get COORDINATOR_LOAD_IN_PROGRESS. Groups without members get no new reports of lost records',

@@ -1,9 +1,9 @@
 // Background work of the coordinator: aborts transactions after their timeout, and removes transactional ids that were not used for
-// `transactional.id.expiration.ms`.
+// `transactional.id.expiration.ms` or are superseded.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { WallMs } from '../../../common/base/brand.ts';
-import { prepareAbort, isOpen, noProducerId } from './transaction.ts';
+import { prepareAbort, isOpen, noProducerId, type Transaction } from './transaction.ts';
 import { recordOf, type TxnDecision, type TxnView } from './txn-view.ts';
 
 /** Aborts the transaction with the earliest deadline. The host repeats this until `nextDeadline` is in the future. */
@@ -23,22 +23,28 @@ export function decideExpiry(view: TxnView, _: undefined, now: WallMs): TxnDecis
 
 export interface RemoveUnusedCommand {
   readonly transactionalIds: readonly string[];
-  /** Replaces `transactional.id.expiration.ms`. */
-  readonly unusedMs?: number;
 }
 
 export function decideRemoveUnused(
   view: TxnView,
-  { transactionalIds, unusedMs = view.config.transactionalIdExpirationMs }: RemoveUnusedCommand,
+  { transactionalIds }: RemoveUnusedCommand,
   now: WallMs,
 ): TxnDecision<void> {
   const unused = transactionalIds.filter((transactionalId) => {
     const known = view.transactions.get(transactionalId);
     if (known === undefined || isOpen(known)) return false;
-    return now - known.lastUpdateMs >= unusedMs;
+    return now - known.lastUpdateMs >= view.config.transactionalIdExpirationMs;
   });
   return {
     records: unused.map((transactionalId) => ({ transactionalId, transaction: null })),
     response: undefined,
   };
+}
+
+/** Keeps an id that was used after it was chosen. Responds with the number of removed ids. */
+export function decideRemoveSuperseded(view: TxnView, chosen: readonly Transaction[]): TxnDecision<number> {
+  const records = chosen
+    .filter((transaction) => view.transactions.get(transaction.transactionalId) === transaction)
+    .map(({ transactionalId }) => ({ transactionalId, transaction: null }));
+  return { records, response: records.length };
 }

@@ -28,7 +28,12 @@ import {
   type TransactionTopic,
   type Transaction,
 } from './transaction.ts';
-import { decideExpiry, decideRemoveUnused, type RemoveUnusedCommand } from './txn-expiry.ts';
+import {
+  decideExpiry,
+  decideRemoveSuperseded,
+  decideRemoveUnused,
+  type RemoveUnusedCommand,
+} from './txn-expiry.ts';
 import {
   type ProducerResponse,
   recordOf,
@@ -55,6 +60,7 @@ export type TxnCommands = {
   describe: { command: string; response: Transaction | null };
   list: { command: undefined; response: readonly Transaction[] };
   removeUnused: { command: RemoveUnusedCommand; response: void };
+  removeSuperseded: { command: readonly Transaction[]; response: number };
   expire: { command: undefined; response: void };
 };
 
@@ -82,6 +88,7 @@ const handlers: Handlers = {
   }),
   list: ({ transactions }) => ({ records: [], response: [...transactions.values()] }),
   removeUnused: decideRemoveUnused,
+  removeSuperseded: decideRemoveSuperseded,
   expire: decideExpiry,
 };
 

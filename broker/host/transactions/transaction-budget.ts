@@ -8,20 +8,17 @@ import type { Budgets } from '../../budget/budgets.ts';
 import type { ClientKey } from '../../budget/client-key.ts';
 import { RecentHolders } from '../../budget/recent-holders.ts';
 import { transactionalIdBytes } from '../../core/txn/transaction-memory.ts';
-import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import { transactionTopicName } from '../coordinator/internal-topics.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
-import type { ShardMemory, TxnShard } from './txn-shard.ts';
+import { EarlyExpiry, type EarlyExpiryOptions } from './early-expiry.ts';
+import type { ShardMemory } from './txn-shard.ts';
 
-export interface TransactionBudgetOptions {
+export interface TransactionBudgetOptions extends Omit<EarlyExpiryOptions, 'budget' | 'planned'> {
   readonly budgets: Budgets;
   readonly replicas: Pick<ReplicaManager, 'visibleTopicByName'>;
-  readonly tasks: Tasks;
-  readonly shards: () => Iterable<TxnShard>;
 }
 
 const plannedShare = 2 / 3;
-const passIntervalMs = 60_000;
 /** Stored ids may exceed their budget, but not this share of the heap. */
 const heapShareMax = 0.7;
 
@@ -29,7 +26,7 @@ export class TransactionBudget implements ShardMemory {
   readonly #options: TransactionBudgetOptions;
   readonly #budget: Budget;
   readonly #holders: RecentHolders;
-  readonly #expiry: Loop;
+  readonly #expiry: EarlyExpiry;
   #bytes = 0;
   #openBytes = 0;
   #charged = 0;
@@ -40,7 +37,11 @@ export class TransactionBudget implements ShardMemory {
     this.#options = options;
     this.#budget = options.budgets.transactions;
     this.#holders = new RecentHolders(this.#budget);
-    this.#expiry = options.tasks.repeat(Infinity, () => this.#expireEarly());
+    this.#expiry = new EarlyExpiry({
+      ...options,
+      budget: this.#budget,
+      planned: (bytes) => this.#planned(bytes),
+    });
   }
 
   onLeaders(): void {
@@ -59,7 +60,7 @@ export class TransactionBudget implements ShardMemory {
     this.#charged = this.#planned(this.#bytes);
     this.#budget.charge(this.#charged);
     this.#holders.shrink();
-    if (this.#budget.isTight) this.#expiry.wake(passIntervalMs);
+    if (addedBytes > 0) this.#expiry.onGrown();
   }
 
   #planned(bytes: number): number {
@@ -73,7 +74,6 @@ export class TransactionBudget implements ShardMemory {
     // A broker that has inherited all partitions may be above its limit. Small clients still get in.
     const fitsPlan = this.#plannedPerLed < 1 && this.#bytes * this.#plannedPerLed < budget.limit;
     if (fitsPlan && budget.heldBy(client) < budget.limit / 1000) return 'go';
-    this.#expiry.wake(passIntervalMs);
     return admission;
   }
 
@@ -95,18 +95,8 @@ export class TransactionBudget implements ShardMemory {
     const { heapBytes, memoryBytes } = this.#options.budgets.table.limits;
     const bytesMax = heapShareMax * heapBytes;
     if (this.#bytes <= bytesMax) return;
-    const expected = Math.max(this.#bytes, expectedShardBytes() * [...this.#options.shards()].length);
+    const expected = Math.max(this.#bytes, expectedShardBytes() * [...this.#options.shards().all()].length);
     const neededMiB = Math.ceil((1.5 * memoryBytes * expected) / bytesMax / 2 ** 20);
     throw new Error(`its transactional ids do not fit in memory; give this broker about ${neededMiB} MiB`);
-  }
-
-  async #expireEarly(): Promise<number> {
-    const { tasks, shards } = this.#options;
-    if (!this.#budget.isTight) return Infinity;
-    for (const shard of Array.from(shards())) {
-      shard.sweepLeaked((portion) => void tasks.after(0, portion));
-      if (!(await tasks.sleep(100))) break;
-    }
-    return passIntervalMs;
   }
 }

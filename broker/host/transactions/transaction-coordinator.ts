@@ -7,6 +7,7 @@ import type { BrokerId, ProducerId } from '../../../common/base/brand.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import { transactionLevel } from '../../core/metadata/features.ts';
+import { partitionsBytes } from '../../core/txn/transaction-memory.ts';
 import { hasAll, type PartitionsCommand } from '../../core/txn/transaction-partitions.ts';
 import {
   isExhausted,
@@ -47,8 +48,15 @@ import { MarkerSender } from './marker-sender.ts';
 import { listedTransactions } from './transaction-listing.ts';
 import { TxnShard } from './txn-shard.ts';
 import { TransactionBudget } from './transaction-budget.ts';
+import type { BudgetAnswer } from '../../budget/budget.ts';
 import type { Budgets } from '../../budget/budgets.ts';
-import { type ClientKey, unknownClient } from '../../budget/client-key.ts';
+import {
+  type ClientKey,
+  clientOfRequest,
+  type ClientRequest,
+  unknownClient,
+} from '../../budget/client-key.ts';
+import { HeldRefusals } from '../held-refusals.ts';
 import { slowedMs } from '../../budget/recent-holders.ts';
 
 export interface TransactionCoordinatorOptions {
@@ -91,6 +99,7 @@ export class TransactionCoordinator {
   readonly #time: DeadlineClock;
   readonly #markers: MarkerSender;
   readonly #budget: TransactionBudget;
+  readonly #refusals: HeldRefusals;
   readonly #shards: CoordinatorShards<TxnShard>;
 
   constructor(options: TransactionCoordinatorOptions) {
@@ -102,8 +111,14 @@ export class TransactionCoordinator {
       image: () => metadata.image(),
       write: (to, request) => this.#writeMarkers(to, request),
     });
-    this.#budget = new TransactionBudget({ ...options, shards: () => this.shards() });
     const { transactionMaxTimeoutMs, transactionalIdExpirationMs } = current();
+    const config = {
+      transactionMaxTimeoutMs,
+      transactionalIdExpirationMs,
+      transactionVersion: () => transactionLevel(metadata.image().features),
+    };
+    this.#budget = new TransactionBudget({ ...options, config, shards: () => this.#shards });
+    this.#refusals = new HeldRefusals(options.tasks);
     const dependencies = {
       ...options,
       store: replicas.store,
@@ -111,11 +126,7 @@ export class TransactionCoordinator {
       time: this.#time,
       markers: this.#markers,
       memory: this.#budget,
-      config: {
-        transactionMaxTimeoutMs,
-        transactionalIdExpirationMs,
-        transactionVersion: () => transactionLevel(metadata.image().features),
-      },
+      config,
     };
     this.#shards = new CoordinatorShards({
       topicName: transactionTopicName,
@@ -151,21 +162,32 @@ export class TransactionCoordinator {
     transactionalId: string,
     timeoutMs: number,
     current: Producer | undefined,
-    client: ClientKey,
+    sender: ClientRequest,
   ): Promise<ProducerResponse | CoordinatorRefusal> {
+    const client = clientOfRequest(sender);
     return this.#ask(transactionalId, async (shard) => {
       const known = shard.machine?.transaction(transactionalId);
       const isNeeded = known === undefined ? shard.state === 'active' : isExhausted(known);
       const isNew = isNeeded && known === undefined;
-      if (isNew && this.#budget.admitId(transactionalId, client) === 'slow') {
-        this.#options.budgets.transactions.note('slowed', client);
-        await this.#options.tasks.sleep(slowedMs);
-      }
-      if (isNew && this.#budget.admitId(transactionalId, client) === 'refuse') return this.#refuse(client);
+      if (isNew && !(await this.#admitId(shard, transactionalId, sender))) return this.#refuse(client);
       const freshProducerId = await this.#freshProducerId(isNeeded);
       if (isNew) this.#budget.onAdmitted(transactionalId, client);
       return shard.ask('initProducer', { transactionalId, timeoutMs, current, freshProducerId });
     });
+  }
+
+  /** Expiry may make room while the request waits. */
+  async #admitId(shard: TxnShard, transactionalId: string, sender: ClientRequest): Promise<boolean> {
+    const client = clientOfRequest(sender);
+    const admission = (): BudgetAnswer => this.#budget.admitId(transactionalId, client);
+    if (admission() === 'slow') {
+      this.#options.budgets.transactions.note('slowed', client);
+      await this.#options.tasks.sleep(slowedMs);
+    }
+    if (admission() !== 'refuse') return true;
+    await this.#refusals.hold(sender, transactionalId.length);
+    // The client may have given up, and got the id on another connection. This request would fence it.
+    return shard.machine?.transaction(transactionalId) === undefined && admission() !== 'refuse';
   }
 
   /** Clients retry after this code, without a search for another coordinator. */
@@ -191,13 +213,15 @@ export class TransactionCoordinator {
     return isNeeded ? this.#options.producerIds.next() : noProducerId;
   }
 
-  addPartitions(command: PartitionsCommand): Promise<ErrorCode | CoordinatorRefusal> {
+  /** `sender` is undefined for the leader of a partition. Its refusal is not held, because other transactions wait behind its request. */
+  addPartitions(command: PartitionsCommand, sender?: ClientRequest): Promise<ErrorCode | CoordinatorRefusal> {
     return this.#ask(command.transactionalId, (shard) => {
       const known = shard.machine?.transaction(command.transactionalId);
       const hasRoom = known === undefined || this.#budget.mayAddPartitions(known.state === 'Ongoing');
       if (hasRoom || hasAll(known.partitions, command.topics)) return shard.ask('addPartitions', command);
-      // The request may come from the leader of a partition.
-      return Promise.resolve(this.#refuse(unknownClient));
+      if (sender === undefined) return Promise.resolve(this.#refuse(unknownClient));
+      const refusal = this.#refuse(clientOfRequest(sender));
+      return this.#refusals.hold(sender, partitionsBytes(command.topics)).then(() => refusal);
     });
   }
 

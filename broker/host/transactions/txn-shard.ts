@@ -27,7 +27,6 @@ import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import type { AckWaiter } from '../replication/ack-queue.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { MarkerSender } from './marker-sender.ts';
-import { commonPatterns, patternOf } from '../../core/txn/transaction-memory.ts';
 import { batchBytes } from '../../../common/protocol/record-batch.ts';
 
 export interface ShardMemory {
@@ -47,8 +46,6 @@ export interface TxnShardDependencies extends ShardDependencies {
 const commitTimeoutMs = 5_000;
 /** Number of ids that a sweep checks at a time. */
 const idsPerPortion = 1_000;
-/** A producer whose id has expired must start again, so this is much longer than a delivery timeout. */
-const leakedAfterMs = 3_600_000;
 
 export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, TransactionRecord> {
   /** No producer has an empty transactional id. */
@@ -207,23 +204,9 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
 
   /** Removes transactional ids that are not used any more, some at a time. `next` schedules the next portion. */
   sweep(next: (portion: () => void) => void): void {
-    this.inPortions(this.#ids(), idsPerPortion, next, (transactionalIds) =>
+    const ids = Array.from(this.machine?.transactions() ?? [], ({ transactionalId }) => transactionalId);
+    this.inPortions(ids, idsPerPortion, next, (transactionalIds) =>
       this.decideExpiry('removeUnused', { transactionalIds }),
     );
-  }
-
-  /** Like `sweep`, but earlier, and only for ids whose names have a very common pattern. */
-  sweepLeaked(next: (portion: () => void) => void): void {
-    const ids = this.#ids();
-    const patterns = commonPatterns(ids);
-    const unusedMs = Math.max(leakedAfterMs, this.#dependencies.config.transactionMaxTimeoutMs);
-    this.inPortions(ids, idsPerPortion, next, (portion) => {
-      const transactionalIds = portion.filter((id) => patterns.has(patternOf(id)));
-      this.decideExpiry('removeUnused', { transactionalIds, unusedMs });
-    });
-  }
-
-  #ids(): string[] {
-    return Array.from(this.machine?.transactions() ?? [], ({ transactionalId }) => transactionalId);
   }
 }

@@ -34,8 +34,9 @@ export class Pipeline {
     return pipeline;
   }
 
-  async startProcessor(program: Omit<Program, 'logFile'>): Promise<void> {
+  async startProcessor(program: Omit<Program, 'logFile'>): Promise<Jvm> {
     this.#processor = await Jvm.start({ ...program, logFile: join(this.folder, 'log') });
+    return this.#processor;
   }
 
   async write(topic: string, values: readonly string[]): Promise<void> {

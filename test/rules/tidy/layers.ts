@@ -38,6 +38,7 @@ const host = [
   'on-demand.ts',
   'metadata',
   'deadline-clock.ts',
+  'held-refusals.ts',
   'trusted-clock.ts',
   'node-health.ts',
   'disk-watch',

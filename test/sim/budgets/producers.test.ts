@@ -9,7 +9,7 @@ import { foldPartitions } from '../../../client/admin/folds.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import type { RawClient } from '../../support/wire/raw-client.ts';
-import { RawProducer } from '../../support/wire/raw-producer.ts';
+import { type ProducerResponse, RawProducer } from '../../support/wire/raw-producer.ts';
 import { orders, ScriptedCluster } from '../scenario/scripted-cluster.ts';
 import { rawClientAt } from '../world/sim-request.ts';
 
@@ -211,10 +211,9 @@ story(
     assert.equal((await cluster.producer(other, 'billing').initOnce({})).code, 'NONE');
     await cluster.start([3]);
     await cluster.switchOff(60 * minuteMs);
-    // The first pass comes a minute after the preferred leaders are back.
     await cluster.world.sleep(2 * minuteMs);
     assert.equal(
-      errorName((await cluster.producer(other, 'job-0').describe()).errorCode),
+      errorName((await cluster.producer(other, 'job-1').describe()).errorCode),
       'TRANSACTIONAL_ID_NOT_FOUND',
     );
     assert.equal((await cluster.producer(other, 'billing').describe()).transactionState, 'Empty');
@@ -227,8 +226,8 @@ story(
   async (cluster) => {
     await cluster.create(orders, [1]);
     await cluster.leakIds(60);
-    const attempts = [];
-    for (let job = 0; job < 60; job++) {
+    const attempts: { producer: RawProducer; identity: ProducerResponse; code: string | undefined }[] = [];
+    for (let job = 0; job < 60 && attempts.at(-1)?.code !== noRoomForId; job++) {
       const producer = cluster.producer(leaker, `job-${job}`);
       const identity = await producer.init();
       attempts.push({ producer, identity, code: (await producer.add(identity, { [orders]: [0] }))[0] });

@@ -29,6 +29,7 @@ import { CoordinatorBench } from './coordinator-bench.ts';
 import { subscription, testConfig } from '../../support/groups/group-fixture.ts';
 import { TopicTable } from '../../support/groups/topic-table.ts';
 import { StoredMemory } from '../../../broker/budget/stored-memory.ts';
+import { HeldRefusals } from '../../../broker/host/held-refusals.ts';
 import { createBudgets } from '../../../broker/budget/budgets.ts';
 
 const commitOf = (offset: number): GroupCommands['commit']['command'] => ({
@@ -59,6 +60,8 @@ class Bench extends CoordinatorBench {
       mayHaveRenames: () => false,
       ...this.dependencies,
       memory: new StoredMemory(createBudgets(), 'groups'),
+      refusals: new HeldRefusals(this.dependencies.nodeTasks),
+      onShortage: () => undefined,
       observer: noGroupObserver,
       config: testConfig,
       catalog: new TopicTable(),

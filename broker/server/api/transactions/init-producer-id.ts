@@ -79,12 +79,7 @@ async function transactional(
   const producerId = request.producerId as ProducerId;
   const current = producerId === -1 ? undefined : { producerId, producerEpoch };
   const coordinator = await transactions.coordinator();
-  const answer = await coordinator.initProducer(
-    transactionalId,
-    transactionTimeoutMs,
-    current,
-    clientOfRequest(context),
-  );
+  const answer = await coordinator.initProducer(transactionalId, transactionTimeoutMs, current, context);
   return answer.errorCode === errorCode.NONE && 'producerId' in answer
     ? success(answer.producerId, answer.producerEpoch)
     : failure(knownCode(answer.errorCode, context.apiVersion, fencedVersion));

@@ -1,6 +1,6 @@
 // A Flink job that copies the topic `orders` to `output` exactly once. Arguments: bootstrap servers, the folder for checkpoints, and
 // optionally a checkpoint to continue from. A fourth argument is a new uid for the sink, which then starts without its state in that
-// checkpoint. When the folder has the file `stop`, the job ends with a savepoint.
+// checkpoint. When the folder has the file `stop`, the job ends with a savepoint. With the file `pooling`, the sink reuses its transactional ids.
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +11,7 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
+import org.apache.flink.connector.kafka.sink.TransactionNamingStrategy;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.core.execution.SavepointFormatType;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -34,11 +35,13 @@ public class CopyJob {
         .setTopic("output")
         .setValueSerializationSchema(new SimpleStringSchema())
         .build();
+    var naming = Files.exists(Path.of(args[1], "pooling")) ? TransactionNamingStrategy.POOLING : TransactionNamingStrategy.INCREMENTING;
     var sink = KafkaSink.<String>builder()
         .setBootstrapServers(args[0])
         .setRecordSerializer(records)
         .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE)
         .setTransactionalIdPrefix("copy")
+        .setTransactionNamingStrategy(naming)
         // Flink's default of one hour is above transaction.max.timeout.ms, as with Apache Kafka.
         .setProperty("transaction.timeout.ms", "900000")
         .build();

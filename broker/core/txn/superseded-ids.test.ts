@@ -1,0 +1,90 @@
+// The choice of the transactional ids that may expire early.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { wallMs } from '../../../common/base/brand.ts';
+import { SupersededIds } from './superseded-ids.ts';
+import type { Transaction, TransactionState } from './transaction.ts';
+
+const hourMs = 3_600_000;
+const now = wallMs(1_000 * hourMs);
+const config = {
+  transactionMaxTimeoutMs: 900_000,
+  transactionalIdExpirationMs: 168 * hourMs,
+  transactionVersion: () => 2,
+};
+
+/** The ids were used in this order, ten seconds apart. The last one was used `idleMs` ago. */
+const used = (names: readonly string[], idleMs: number, state: TransactionState = 'CompleteCommit') =>
+  names.map(
+    (transactionalId, at) =>
+      ({
+        transactionalId,
+        state,
+        lastUpdateMs: now - idleMs - 10_000 * (names.length - 1 - at),
+      }) as Transaction,
+  );
+
+const numbered = (prefix: string, from: number, to: number): string[] =>
+  Array.from({ length: to - from }, (_, at) => `${prefix}${from + at}`);
+
+function expiring(transactions: readonly Transaction[]): string[] {
+  const ids = new SupersededIds(config, now, 0);
+  for (const transaction of transactions) ids.add(transaction);
+  return [...ids.oldestFirst()].filter((one) => ids.mayExpire(one)).map((one) => one.transactionalId);
+}
+
+test('the oldest ids go first, in whatever order they are stored, and each subtask keeps its last eight', () => {
+  const all = [...used(numbered('a-0-', 0, 20), 5 * hourMs), ...used(numbered('a-1-', 0, 10), 2 * hourMs)];
+  const expected = [...numbered('a-0-', 0, 12), ...numbered('a-1-', 0, 2)];
+  assert.deepEqual(expiring(all), expected);
+  assert.deepEqual(expiring(all.toReversed()), expected);
+});
+
+test('two jobs whose prefixes differ only in a number are two series', () => {
+  const all = [
+    ...used(numbered('job1-0-', 0, 8), 5 * hourMs),
+    ...used(numbered('job2-0-', 0, 8), 2 * hourMs),
+  ];
+  assert.deepEqual(expiring(all), []);
+});
+
+test('the empty ids of failed restores do not displace the last commits', () => {
+  const all = [...used(['a-0-1'], 5 * hourMs), ...used(numbered('a-0-', 2, 12), 2 * hourMs, 'Empty')];
+  assert.deepEqual(expiring(all), ['a-0-2', 'a-0-3']);
+});
+
+test('a pool keeps the ids that it has used last, although they have the lowest counts', () => {
+  assert.deepEqual(expiring(used([...numbered('a-0-', 2, 10), 'a-0-1', 'a-0-0'], 2 * hourMs)), [
+    'a-0-2',
+    'a-0-3',
+  ]);
+});
+
+test('an id that was used within an hour goes only if its subtask has counted 100 further', () => {
+  assert.deepEqual(expiring(used(numbered('a-0-', 0, 102), 0)), ['a-0-0', 'a-0-1']);
+  assert.deepEqual(expiring(used(numbered('job-', 0, 300), 0)), []);
+});
+
+test('names that differ only in a UUID or a time are one series', () => {
+  for (const nameOf of [
+    (at: number) => `app-0a1b2c3d-abcd-4ef0-8123-${String(at).padStart(12, '0')}-1`,
+    (at: number) => `run-${1_700_000_000 + at}-0`,
+  ]) {
+    const names = Array.from({ length: 9 }, (_, at) => nameOf(at));
+    assert.deepEqual(expiring(used(names, 2 * hourMs)), [names[0]]);
+  }
+});
+
+test('open transactions stay, and a name without a number stays until its regular expiry', () => {
+  for (const state of ['Ongoing', 'PrepareCommit', 'PrepareAbort'] as const)
+    assert.deepEqual(expiring(used(numbered('a-0-', 0, 20), 200 * hourMs, state)), []);
+  const all = [...used(['billing'], 167 * hourMs), ...used(['shipping'], 168 * hourMs)];
+  assert.deepEqual(expiring(all), ['shipping']);
+});
+
+test('a series is found among more single ids than the search remembers', () => {
+  const singles = Array.from({ length: 3_000 }, (_, at) => `batch${at}-0-1`);
+  const all = used([...singles, ...numbered('a-0-', 0, 9)], 2 * hourMs);
+  assert.deepEqual(expiring(all), ['a-0-0']);
+});

@@ -1,0 +1,99 @@
+// Finds the transactional ids that may expire early: the finished ids of a series that has newer ones.
+//
+//   Name                   Series                                 Example
+//   PREFIX-SUBTASK-COUNT   the same prefix and subtask            clicks-3-1207, from Flink's Kafka sink
+//   any other              the same text around its numbers       job-17, or a name with a UUID
+//
+// When Flink restores a savepoint or a checkpoint, it commits the transactions of that checkpoint again. An unknown id then fails the
+// job at each restart. Those ids are the last few of each subtask, but not always the very last:
+//
+// - With incrementing names, each attempt to restore adds ids without a commit. So committed ids are ranked apart from the others.
+// - With pooled names, a subtask reuses a few ids. So the time of the last use decides, and not the count. A needed id may have been
+//   initialized again. Flink accepts the PRODUCER_FENCED that follows.
+//
+// The caller may add any subset of the ids, such as those of one broker. The newest ids of a series are also the newest in a subset.
+
+import type { WallMs } from '../../../common/base/brand.ts';
+import { isCommit, isOpen, type Transaction } from './transaction.ts';
+import type { TxnConfig } from './txn-view.ts';
+
+/** A series keeps this many committed ids, and as many others. A checkpoint can contain the transactions of failed ones before it. */
+const keptOfSeries = 8;
+/** A producer whose id has expired must start again, so this is much longer than a delivery timeout. */
+const idleMsMin = 3_600_000;
+/** An id need not be idle if its subtask has counted this far since. A large job can fill the budget in less than an hour. */
+const countsBehindMin = 100;
+const minuteMs = 60_000;
+
+/** Flink has at most 32,768 subtasks. A longer number is a time or a part of a UUID. */
+const countedName = /-\d{1,5}-(\d+)$/;
+
+/** NaN if the name has no count. */
+const countOf = ({ transactionalId }: Transaction): number => Number(countedName.exec(transactionalId)?.[1]);
+
+/** Undefined for a name without a number. */
+function seriesOf(transaction: Transaction): string | undefined {
+  const { transactionalId } = transaction;
+  const pattern = countedName.test(transactionalId)
+    ? transactionalId.slice(0, transactionalId.lastIndexOf('-'))
+    : transactionalId.replace(/[a-z0-9]+/gi, (word) => (/\d|^[a-f]{4,}$/i.test(word) ? '*' : word));
+  return pattern === transactionalId ? undefined : `${isCommit(transaction)} ${pattern}`;
+}
+
+export class SupersededIds {
+  readonly #config: TxnConfig;
+  readonly #now: WallMs;
+  /** The ids that each series keeps, the oldest first. */
+  readonly #newest = new Map<string, Transaction[]>();
+  /** By the minute of the last use, so that no step sorts all ids. */
+  readonly #superseded = new Map<number, Transaction[]>();
+  readonly #seriesMax: number;
+
+  /** `idBytes` is the memory of all ids. */
+  constructor(config: TxnConfig, now: WallMs, idBytes: number) {
+    this.#config = config;
+    this.#now = now;
+    this.#seriesMax = 1_000 + idBytes / 4_096;
+  }
+
+  add(transaction: Transaction): void {
+    if (isOpen(transaction)) return;
+    if (this.#hasExpired(transaction)) return this.#supersede(transaction);
+    const series = seriesOf(transaction);
+    if (series === undefined) return;
+    // Each name may be a series of its own. Forgetting the series bounds the memory, and only keeps more ids.
+    if (this.#newest.size > this.#seriesMax) this.#newest.clear();
+    const newest = this.#newest.get(series) ?? [];
+    if (newest.length === 0) this.#newest.set(series, newest);
+    const before = newest.findLastIndex(({ lastUpdateMs }) => lastUpdateMs <= transaction.lastUpdateMs);
+    newest.splice(before + 1, 0, transaction);
+    if (newest.length > keptOfSeries) this.#supersede(newest.shift()!);
+  }
+
+  #supersede(transaction: Transaction): void {
+    const minute = Math.floor(transaction.lastUpdateMs / minuteMs);
+    const others = this.#superseded.get(minute);
+    if (others === undefined) this.#superseded.set(minute, [transaction]);
+    else others.push(transaction);
+  }
+
+  /** Call it after all ids are added. Ask `mayExpire` for each. */
+  *oldestFirst(): Generator<Transaction, void> {
+    for (const minute of Float64Array.from(this.#superseded.keys()).sort())
+      yield* this.#superseded.get(minute)!.sort((a, b) => a.lastUpdateMs - b.lastUpdateMs);
+  }
+
+  mayExpire(superseded: Transaction): boolean {
+    const idleMs = this.#now - superseded.lastUpdateMs;
+    if (idleMs >= Math.max(idleMsMin, this.#config.transactionMaxTimeoutMs)) return true;
+    if (this.#hasExpired(superseded)) return true;
+    const count = countOf(superseded);
+    const newest = count >= 0 ? this.#newest.get(seriesOf(superseded)!)?.at(-1) : undefined;
+    return newest !== undefined && countOf(newest) - count >= countsBehindMin;
+  }
+
+  /** The regular sweep would remove it, but that may be an hour away. */
+  #hasExpired({ lastUpdateMs }: Transaction): boolean {
+    return this.#now - lastUpdateMs >= this.#config.transactionalIdExpirationMs;
+  }
+}

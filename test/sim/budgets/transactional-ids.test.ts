@@ -1,0 +1,131 @@
+/** Finished transactional ids give way to living producers, and a restore finds the ids that it needs. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ampleLimits, budgetTable, stateKinds } from '../../../broker/budget/budget-table.ts';
+import { type ProducerResponse, RawProducer } from '../../support/wire/raw-producer.ts';
+import { CheckpointedJobs, hourMs, topic } from './checkpointed-jobs.ts';
+
+const refused = 'COORDINATOR_LOAD_IN_PROGRESS';
+/** An id with a short name counts about 300 bytes. */
+const roomFor = (ids: number) => budgetTable(ampleLimits, { transactions: 300 * ids });
+
+/** Commits the checkpoints from 1 on, and returns the identity of the last one. */
+async function run(jobs: CheckpointedJobs, prefix: string, checkpoints: number): Promise<ProducerResponse> {
+  for (let checkpoint = 1; checkpoint < checkpoints; checkpoint++) {
+    await jobs.commit(`${prefix}${checkpoint}`);
+    await jobs.world.sleep(10);
+  }
+  return jobs.commit(`${prefix}${checkpoints}`);
+}
+
+/** The numbers of the ids that the broker still knows. */
+async function known(jobs: CheckpointedJobs, prefix: string, last: number): Promise<number[]> {
+  const numbers: number[] = [];
+  for (let number = 1; number <= last; number++)
+    if (await jobs.knows(`${prefix}${number}`)) numbers.push(number);
+  return numbers;
+}
+
+const range = (first: number, last: number): number[] =>
+  Array.from({ length: last - first + 1 }, (_, at) => first + at);
+
+test('eight jobs take more ids than the budget holds, and none is refused', () =>
+  CheckpointedJobs.play(roomFor(1_200), async (jobs) => {
+    await jobs.runEight(1, 170);
+    assert.equal(jobs.budget.measures.refused, 0);
+    assert.deepEqual([await jobs.knows('clicks-0-1'), await jobs.knows('clicks-0-170')], [false, true]);
+  }));
+
+test('a job that has stopped for two hours restores, and only its oldest ids have expired', () =>
+  CheckpointedJobs.play(roomFor(100), async (jobs) => {
+    const saved = await run(jobs, 'stopped-0-', 40);
+    await jobs.switchOff(2 * hourMs);
+    await run(jobs, 'running-0-', 35);
+    await jobs.world.sleep(5_000);
+    const count = jobs.expiries.reduce((sum, line) => sum + Number(line['count']), 0);
+    assert.ok(count > 0 && count < 10, `${count} ids have expired`);
+    assert.deepEqual(await known(jobs, 'stopped-0-', 40), range(count + 1, 40));
+    assert.equal(jobs.expiries.at(-1)!['newest'], `stopped-0-${count}`);
+    assert.equal(await jobs.restore('stopped-0-40', saved), 'NONE');
+  }));
+
+test('the last ids of a stopped job stay while newer ids of other jobs expire, also after a restart', () =>
+  CheckpointedJobs.play(roomFor(200), async (jobs) => {
+    const saved = await run(jobs, 'stopped-0-', 20);
+    await jobs.switchOff(2 * hourMs);
+    await run(jobs, 'running-0-', 220);
+    await jobs.switchOff(0);
+    assert.equal(await jobs.knows('running-0-1'), false);
+    assert.deepEqual(await known(jobs, 'stopped-0-', 20), range(13, 20));
+    assert.equal(await jobs.restore('stopped-0-20', saved), 'NONE');
+  }));
+
+test('ids expire without any request when other state lowers the limit of their budget', () =>
+  CheckpointedJobs.play({ ...budgetTable(), ...sharedPool() }, async (jobs) => {
+    await run(jobs, 'job-', 60);
+    await jobs.switchOff(2 * hourMs);
+    await jobs.world.sleep(5_000);
+    assert.deepEqual(jobs.expiries, []);
+    jobs.broker.budgets.groups.charge(jobs.budget.limit - 300 * 40);
+    await jobs.world.sleep(2_000);
+    assert.deepEqual(await known(jobs, 'job-', 60), range(33, 60));
+  }));
+
+/** The budgets of state have no floors, so that each takes from the others. */
+function sharedPool(): Pick<ReturnType<typeof budgetTable>, 'shares' | 'stateBytes'> {
+  const { shares } = budgetTable();
+  const stateBytes = 1_000_000;
+  const free = Object.fromEntries(stateKinds.map((kind) => [kind, { floor: 0, max: stateBytes }]));
+  return { stateBytes, shares: { ...shares, ...free } };
+}
+
+test('an id that is used after it was chosen for expiry stays', () =>
+  CheckpointedJobs.play(roomFor(100), async (jobs) => {
+    await run(jobs, 'job-', 1);
+    await jobs.world.sleep(1_000);
+    const shard = [...(await jobs.broker.transactions.coordinator()).shards()].find((one) =>
+      one.machine!.transaction('job-1'),
+    )!;
+    const chosen = shard.machine!.transaction('job-1')!;
+    await jobs.commit('job-1');
+    assert.equal(await shard.ask('removeSuperseded', [chosen]), 0);
+    assert.ok(await jobs.knows('job-1'));
+  }));
+
+/** Returns the name of the first error code, and the whole seconds that this request has taken. */
+async function firstError(
+  { world }: CheckpointedJobs,
+  attempt: (number: number) => Promise<string>,
+): Promise<[string, number] | undefined> {
+  for (let number = 1; number < 100; number++) {
+    const askedMs = world.timers.nowMs;
+    const code = await attempt(number);
+    if (code !== 'NONE') return [code, Math.floor((world.timers.nowMs - askedMs) / 1_000)];
+  }
+  return undefined;
+}
+
+test('the refusal of a new id is held for three seconds, and room that appears meanwhile lets it in', () =>
+  CheckpointedJobs.play(roomFor(40), async (jobs) => {
+    const init = async (number: number): Promise<string> =>
+      (await new RawProducer(jobs.client, `job-${number}`).initOnce({})).code;
+    assert.deepEqual(await firstError(jobs, init), [refused, 3]);
+    await jobs.world.sleep(100);
+    const held = init(1_000);
+    await jobs.world.sleep(1_000);
+    jobs.budget.release(6_000);
+    assert.equal(await held, 'NONE');
+  }));
+
+test('the refusal of a new transaction is held for a producer, but not for the leader of a partition', () =>
+  CheckpointedJobs.play(roomFor(40), async (jobs) => {
+    await run(jobs, 'job-', 25);
+    const begin = (version: number) => async (number: number) => {
+      const producer = new RawProducer(jobs.client, `job-${number}`);
+      return (await producer.add(await producer.init(), { [topic]: [0] }, { version }))[0]!;
+    };
+    await jobs.world.sleep(1_000);
+    assert.deepEqual(await firstError(jobs, begin(3)), [refused, 3]);
+    await jobs.world.sleep(100);
+    assert.deepEqual(await firstError(jobs, () => begin(4)(25)), [refused, 0]);
+  }));
