@@ -33,6 +33,8 @@ import { FolderMoves } from './folder-moves.ts';
 import type { SegmentContext } from './segment/segment.ts';
 import { idInHiddenName } from '../../common/protocol/hidden-name.ts';
 import { Budget } from '../budget/budget.ts';
+import { expiryTime } from '../../common/port/clock.ts';
+import type { KnownProducers } from '../core/partition/known-producers.ts';
 import { ProducerMemory } from '../core/partition/producer-memory.ts';
 
 export interface LogStoreContext extends FolderContext {
@@ -87,7 +89,9 @@ export class LogStore {
   constructor(context: LogStoreContext, wal: WriteAheadLog) {
     this.context = context;
     this.wal = wal;
-    this.producerMemory = new ProducerMemory(context.producerBudget ?? new Budget());
+    this.producerMemory = new ProducerMemory(context.producerBudget ?? new Budget(), () =>
+      expiryTime(context.clock),
+    );
     this.deletions = new ScheduledDeletions(context.disk);
     this.kept = new KeptStore(this, () => context.keptMs);
     this.#health = new DiskHealth(context, wal, {
@@ -284,9 +288,14 @@ export class LogStore {
   }
 
   /** Places a copy of the leader's batches in memory, with their offsets and leader epochs. */
-  adopt(stored: StoredPartition, bytes: Uint8Array, owner: Chunk | undefined): void {
+  adopt(stored: StoredPartition, bytes: Uint8Array, owner: Chunk | undefined, known?: KnownProducers): void {
     assert(!this.truncator.isTruncating(stored), 'no batch is copied during a truncation');
+    const { producers } = stored.log;
+    const { expiries } = producers;
+    producers.retainsOnly = known;
     const hasGap = stored.log.adopt(bytes, owner, this.context.clock.wall());
+    producers.retainsOnly = undefined;
+    if (producers.expiries > expiries) stored.outdateSnapshot();
     this.#writer.dirty.add(stored);
     if (!hasGap) return;
     stored.skipOffsets();

@@ -100,11 +100,16 @@ export class LogTruncator {
 
   async #rebuildProducers({ log, hadNoProducers }: StoredPartition): Promise<void> {
     const { producers } = log;
-    const known = producers.known();
+    const { evictedUpTo } = producers;
     const removesReset = (producers.reset?.markerOffset ?? -1) >= log.logEndOffset;
-    await rebuildProducers(log, hadNoProducers ? log.recoveryPoint : undefined, this.#store.context.budget);
     // The others have expired, unless a reset marker had removed them.
-    if (!removesReset) producers.retainOnly(known);
+    if (!removesReset) producers.retainsOnly = producers.known(log.logEndOffset);
+    try {
+      await rebuildProducers(log, hadNoProducers ? log.recoveryPoint : undefined, this.#store.context.budget);
+    } finally {
+      producers.retainsOnly = undefined;
+    }
+    if (!removesReset && evictedUpTo >= 0) producers.noteEviction(evictedUpTo);
   }
 
   /**

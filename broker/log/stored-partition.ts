@@ -155,6 +155,12 @@ export class StoredPartition {
     else if (isNeeded) this.acksAfter = 'checkpoint';
   }
 
+  /** Call it after producers have expired. A start from the last snapshot would bring them back. */
+  outdateSnapshot(): void {
+    this.log.snapshots.current = undefined;
+    this.checkpointDue = true;
+  }
+
   raiseCompactionEnd(offset: number): void {
     if (offset <= this.compactionEnd) return;
     this.compactionEnd = offset;

@@ -82,12 +82,13 @@ export function producePath(context: BrokerContext, { replicas, membership }: Pa
 
 export function producePart(
   context: BrokerContext,
-  { partitionVerifier, clientImage }: PartitionsPart,
+  { partitionVerifier, clientImage, replicas }: PartitionsPart,
   { handler, stranded, stuck }: ProducePath,
   parts: readonly Part[],
 ): Part {
   const { metadata, deadlines, ports } = context;
-  const gates = [evictedProducerGate, ...parts.flatMap(({ gate }) => gate ?? [])];
+  const evicted = evictedProducerGate({ replicas, tasks: context.tasks.child('evicted-producers') });
+  const gates = [evicted, ...parts.flatMap(({ gate }) => gate ?? [])];
   const [unreservedNames] = parts.flatMap((part) => part.unreservedNames ?? []);
   const topicMemory = new TopicMemory(ports.budgets.topics, context.brokerId);
   return {

@@ -1,5 +1,6 @@
-// The budget of producers: the gate for new ones, and the early expiry of idle ones. It has no timer while the budget has room.
+// The budget of producers: the gate for new ones, and the early expiry of idle ones. It has no timer while all logs have few producers.
 
+import { expiryTime, unknownTime } from '../../common/port/clock.ts';
 import { RecentHolders } from '../budget/recent-holders.ts';
 import { expireEarly } from '../log/producers/early-expiry.ts';
 import { NewProducerGate } from '../server/api/produce/new-producer-gate.ts';
@@ -7,31 +8,43 @@ import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
 
-const passIntervalMs = 60_000;
+/** Other budgets can lower the limit at any time. A look at it costs nothing. */
+const watchMs = 2_000;
+/** The pause after a pass that has found no idle producer. */
+const restMs = 60_000;
 
 /** It must follow the parts whose gates redirect batches. */
-export function producerBudgetPart(context: BrokerContext, { replicas: { store } }: PartitionsPart): Part {
-  const { budgets, logger } = context.ports;
+export function producerBudgetPart(context: BrokerContext, { replicas }: PartitionsPart): Part {
+  const { budgets, logger, clock } = context.ports;
   const budget = budgets.producers;
+  const { store } = replicas;
   const memory = store.producerMemory;
   const tasks = context.tasks.child('producer-budget');
   const holders = new RecentHolders(budget);
-  const nextPassMs = (): number => (budget.isTight || memory.evicted > 0 ? passIntervalMs : Infinity);
+  let isResting = false;
   const pass = async (): Promise<number> => {
-    if (memory.evicted > 0)
-      logger.warn('producers evicted for lack of memory; their partitions refuse them for a while', {
-        producers: memory.evicted,
-      });
+    const canExpire = budget.isTight && expiryTime(clock) !== unknownTime;
+    if (canExpire) await expireEarly(store, () => tasks.isStopped);
+    const { evicted, expired } = memory;
     memory.evicted = 0;
-    await expireEarly(store, budget, () => tasks.isStopped);
+    memory.expired = 0;
+    if (expired > 0) logger.warn('idle producers expired early for lack of memory', { producers: expired });
+    if (evicted > 0)
+      logger.warn('producers evicted for lack of memory; their partitions refuse them for a while', {
+        producers: evicted,
+      });
     holders.shrink();
-    return nextPassMs();
+    isResting = canExpire && expired === 0;
+    if (isResting) return restMs;
+    return memory.hasLargeLog ? watchMs : Infinity;
   };
   return {
-    gate: new NewProducerGate(budget, holders, tasks),
+    gate: new NewProducerGate(budget, holders, { replicas, tasks }),
     onListening: () => {
-      const loop = tasks.repeat(nextPassMs(), pass);
-      memory.onTight = () => loop.wake(passIntervalMs);
+      const loop = tasks.repeat(memory.hasLargeLog ? 0 : Infinity, pass);
+      memory.onLargeLogGrown = () => {
+        if (!isResting) loop.wake(watchMs);
+      };
     },
   };
 }

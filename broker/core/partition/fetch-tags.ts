@@ -4,6 +4,7 @@
 //   response  10000  from i64, end i64: verified objects have these offsets
 //             10001  with OFFSET_MOVED_TO_TIERED_STORAGE: offset i64, leader epochs, producer snapshot
 //             10002  i64: the leader's `compactionEnd`, with records below it
+//             10003  end i64, count i32, then first i64 and last i64 of each range of ids: the producers that the leader knows
 //
 // Field 10000 of the response tells a follower which segments it may remove from its disk. Field 10001 is a
 // *resumption*: it tells the follower to skip the records that are in the bucket.
@@ -13,11 +14,13 @@ import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { Reader, type UnknownTag } from '../../../common/protocol/reader.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
+import type { KnownProducers } from './known-producers.ts';
 
 const bucketTag = 10_000;
 const uploadedTag = 10_000;
 const resumptionTag = 10_001;
 const compactionTag = 10_002;
+const producersTag = 10_003;
 
 type Tags = readonly UnknownTag[] | undefined;
 
@@ -84,6 +87,20 @@ export function withCompactionEnd(tags: Tags, end: number): UnknownTag[] {
 
 export const compactionEndIn = (tags: Tags): number | undefined =>
   read(tags, compactionTag, (reader) => reader.int64());
+
+export function knownProducersTag({ end, bounds }: KnownProducers): UnknownTag {
+  const writer = new Writer(12 + 8 * bounds.length);
+  writer.int64(end);
+  writer.int32(bounds.length / 2);
+  for (const id of bounds) writer.int64(id);
+  return { tag: producersTag, bytes: writer.toBytes() };
+}
+
+export const knownProducersIn = (tags: Tags): KnownProducers | undefined =>
+  read(tags, producersTag, (reader) => ({
+    end: reader.int64(),
+    bounds: Array.from({ length: 2 * reader.arrayLength() }, () => reader.int64()),
+  }));
 
 export function resumptionTags({ offset, epochs, snapshot }: ResumptionField): UnknownTag[] {
   const writer = new Writer();

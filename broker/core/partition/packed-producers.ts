@@ -3,7 +3,7 @@
 // A copy shares the pages. Each side copies a page before it changes its rows, so a snapshot takes almost no time or memory.
 
 import type { Offset } from '../../../common/base/brand.ts';
-import type { KeptBatch, ProducerEntry } from './producer-entry.ts';
+import type { IdleProducer, KeptBatch, ProducerEntry } from './producer-entry.ts';
 
 /** Positions in a row. The id is first, and the batches follow these cells. */
 const cell = {
@@ -98,6 +98,26 @@ export class PackedProducers {
   *entries(): Generator<ProducerEntry> {
     for (const { cells, length } of this.#pages)
       for (let row = 0; row < length; row = rowAfter(cells, row)) yield readRow(cells, row);
+  }
+
+  /** Ascending. */
+  writeIds(ids: Float64Array): void {
+    let count = 0;
+    for (const { cells, length } of this.#pages)
+      for (let row = 0; row < length; row = rowAfter(cells, row)) ids[count++] = cells[row]!;
+  }
+
+  /** The rows must not change meanwhile. */
+  *idleProducers(idleBefore: number): Generator<IdleProducer> {
+    for (const { cells, length } of this.#pages)
+      for (let row = 0; row < length; row = rowAfter(cells, row))
+        if (cells[row + cell.idleSince]! <= idleBefore)
+          yield {
+            producerId: cells[row]!,
+            coordinatorEpoch: cells[row + cell.coordinatorEpoch]!,
+            currentTxnFirstOffset: cells[row + cell.txnOffset]!,
+            idleSince: cells[row + cell.idleSince]!,
+          };
   }
 
   get(producerId: number): ProducerEntry | undefined {

@@ -23,6 +23,11 @@ export interface ProducerEntry {
   readonly lastTimestamp: number;
 }
 
+export interface IdleProducer
+  extends Pick<ProducerEntry, 'producerId' | 'coordinatorEpoch' | 'currentTxnFirstOffset'> {
+  readonly idleSince: number;
+}
+
 /** It may create its entries during each iteration. Do not collect them: a million objects do not fit in the heap. */
 export interface ProducerList extends Iterable<ProducerEntry> {
   readonly length: number;

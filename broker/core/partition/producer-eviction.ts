@@ -1,4 +1,4 @@
-// Selects the producers that a log gives up: for lack of memory, or because a truncation has brought back expired ones.
+// Selects the producers that a log gives up for lack of memory.
 
 import type { ProducerEntry, ProducerList } from './producer-entry.ts';
 import { evictionNoteId, isForwardableProducerId } from './producer-id-ranges.ts';
@@ -17,7 +17,7 @@ const sparedMax = 64;
  * Returns a filter for one pass over a log. It rejects the first producers of transactions, so that a leak of other producers does not
  * cost them their state. An upload also learns from them that the log has transactions.
  */
-export function unlessSpared(): (entry: ProducerEntry) => boolean {
+export function unlessSpared(): (entry: Pick<ProducerEntry, 'coordinatorEpoch'>) => boolean {
   let count = 0;
   return ({ coordinatorEpoch }) => coordinatorEpoch < 0 || ++count > sparedMax;
 }
@@ -45,20 +45,3 @@ export const evictionNote = (
   currentTxnFirstOffset: -1,
   lastTimestamp: highestId,
 });
-
-/** Tells a rebuilt state which producers the former one had. */
-export interface KnownProducers {
-  readonly sortedIds: Float64Array;
-  readonly evictedUpTo: number;
-}
-
-export function hasSorted(sorted: Float64Array, value: number): boolean {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]! < value) low = middle + 1;
-    else high = middle;
-  }
-  return sorted[low] === value;
-}

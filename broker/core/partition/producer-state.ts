@@ -40,9 +40,10 @@ import {
 } from '../../../common/protocol/transaction-marker.ts';
 import { isResetMarker, type LogReset } from './reset-marker.ts';
 import { UnstableTransactions } from './unstable-transactions.ts';
-import type { KeptBatch, ProducerEntry, ProducerList } from './producer-entry.ts';
+import { boundsOf, hasExpired, type KnownProducers } from './known-producers.ts';
+import type { IdleProducer, KeptBatch, ProducerEntry, ProducerList } from './producer-entry.ts';
 import { ProducerTable } from './producer-table.ts';
-import { evictionNote, hasSorted, type KnownProducers, oldestProducers } from './producer-eviction.ts';
+import { evictionNote, oldestProducers } from './producer-eviction.ts';
 
 export const producerBatchesKept = 5;
 /** Enough for two changes of the leader within the timeout of a request. */
@@ -126,6 +127,10 @@ export class ProducerState {
   #leaderEpochStart = 0;
   /** The log may have batches of producers that this state lacks. */
   mayHaveExpired = false;
+  /** Grows with each producer that expires, or that `retainsOnly` leaves out. */
+  expiries = 0;
+  /** While it is set, batches and snapshots bring back no other producer, unless that has an open transaction. */
+  retainsOnly: KnownProducers | undefined;
   /** An unknown producer up to this id may have been evicted within `retryWindowMs`. A leader must not append its batch. */
   evictedUpTo = -1;
   /** The memory of the entries, as last reported to `onResized`. */
@@ -167,6 +172,12 @@ export class ProducerState {
     this.#entries.setIdleSince(producerId, since);
   }
 
+  /** The producers that are idle since `idleBefore` or longer. Later changes do not affect the list. */
+  idleProducers(idleBefore: number): Iterable<IdleProducer> {
+    this.pack();
+    return this.#entries.idleProducers(idleBefore);
+  }
+
   get(producerId: number): ProducerEntry | undefined {
     return this.#entries.get(producerId);
   }
@@ -199,6 +210,20 @@ export class ProducerState {
     if (!this.#undo.has(producerId)) this.#undo.set(producerId, this.#entries.get(producerId));
     if (next === undefined) this.#entries.delete(producerId);
     else this.#entries.set(next);
+  }
+
+  #isRetained({ producerId, currentTxnFirstOffset }: ProducerEntry, offset: number): boolean {
+    const known = this.retainsOnly;
+    if (known === undefined || currentTxnFirstOffset >= 0 || !hasExpired(known, producerId, offset))
+      return true;
+    this.mayHaveExpired = true;
+    this.expiries++;
+    return false;
+  }
+
+  #update(next: ProducerEntry, offset: number): void {
+    if (this.#isRetained(next, offset)) this.#set(next.producerId, next);
+    else if (this.get(next.producerId) !== undefined) this.#set(next.producerId, undefined);
   }
 
   /** Call it before `apply`, with the leader epoch and the base offset of the batch. */
@@ -235,14 +260,15 @@ export class ProducerState {
     const open = entry?.currentTxnFirstOffset ?? -1;
     const begins = open < 0 && batch.transactional;
     if (begins) this.transactions.begin(batch.producerId, baseOffset);
-    this.#set(batch.producerId, {
+    const next = {
       producerId: batch.producerId,
       producerEpoch: batch.producerEpoch,
       coordinatorEpoch: entry?.coordinatorEpoch ?? -1,
       batches: same ? this.#keptWith(entry.batches, kept) : [kept],
       currentTxnFirstOffset: begins ? baseOffset : open,
       lastTimestamp: timestamp,
-    });
+    };
+    this.#update(next, lastOffset);
   }
 
   /** Updates the state after a marker was appended at `offset`. Returns the transaction that it aborted, if it had records. */
@@ -254,14 +280,15 @@ export class ProducerState {
     const { kind, producerId, producerEpoch, coordinatorEpoch } = marker;
     const entry = this.#entries.get(producerId);
     const firstOffset = entry?.currentTxnFirstOffset ?? -1;
-    this.#set(producerId, {
+    const next = {
       producerId,
       producerEpoch,
       coordinatorEpoch,
       batches: entry !== undefined && entry.producerEpoch === producerEpoch ? entry.batches : [],
       currentTxnFirstOffset: -1,
       lastTimestamp: timestamp,
-    });
+    };
+    this.#update(next, offset);
     if (firstOffset < 0) return undefined;
     const ended = { producerId, firstOffset, lastOffset: offset };
     this.transactions.end(ended);
@@ -305,11 +332,12 @@ export class ProducerState {
     const open: ProducerEntry[] = [];
     let count = 0;
     for (const entry of entries) {
-      if (entry.producerId === evictionNoteId) this.#noteEviction(entry.lastTimestamp, entry.producerEpoch);
+      if (++count % entriesPerStep === 0) yield;
+      if (!this.#isRetained(entry, -1)) continue;
+      if (entry.producerId === evictionNoteId) this.noteEviction(entry.lastTimestamp, entry.producerEpoch);
       else this.#entries.set(entry);
       if (entry.currentTxnFirstOffset >= 0) open.push(entry);
       this.#reportSize();
-      if (++count % entriesPerStep === 0) yield;
     }
     this.transactions.restore(
       open.map(({ producerId, currentTxnFirstOffset }) => [producerId, currentTxnFirstOffset]),
@@ -333,20 +361,9 @@ export class ProducerState {
     return entries;
   }
 
-  known(): KnownProducers {
-    const ids = new Float64Array(this.size);
-    let count = 0;
-    for (const { producerId } of this.#entries) ids[count++] = producerId;
-    return { sortedIds: ids.sort(), evictedUpTo: this.evictedUpTo };
-  }
-
-  /** Removes the other producers, unless they have an open transaction. */
-  retainOnly({ sortedIds, evictedUpTo }: KnownProducers): void {
-    for (const { producerId, currentTxnFirstOffset } of this.list())
-      if (producerId >= 0 && currentTxnFirstOffset < 0 && !hasSorted(sortedIds, producerId))
-        this.#entries.delete(producerId);
-    if (evictedUpTo >= 0) this.#noteEviction(evictedUpTo);
-    this.#reportSize();
+  /** `end` is an offset up to which this state has applied the log. */
+  known(end: number, rangesMax: number = Infinity): KnownProducers {
+    return { end, bounds: boundsOf(this.#entries.sortedIds(), this.evictedUpTo, rangesMax) };
   }
 
   /** Makes the changes so far permanent. */
@@ -381,14 +398,14 @@ export class ProducerState {
     }
     if (count === 0) return 0;
     this.mayHaveExpired = true;
-    this.#noteEviction(highestId);
-    this.#reportSize();
+    this.noteEviction(highestId);
     return count;
   }
 
-  #noteEviction(highestId: number, storedEpoch = 0): void {
+  noteEviction(highestId: number, storedEpoch = 0): void {
     this.evictedUpTo = Math.max(this.evictedUpTo, highestId);
     this.#entries.set(evictionNote(this.get(evictionNoteId), this.evictedUpTo, storedEpoch));
+    this.#reportSize();
   }
 
   #undone(entries: ProducerTable): ProducerTable {
@@ -411,7 +428,11 @@ export class ProducerState {
    * Removes producers that have no open transaction and have not written for `idleMs`. Removal may be late by one interval between
    * calls. `now` is the wall clock. Returns the number of removed producers.
    */
-  expire(now: number, idleMs: number, among: Iterable<ProducerEntry> = this.entries()): number {
+  expire(
+    now: number,
+    idleMs: number,
+    among: Iterable<Pick<ProducerEntry, 'producerId'>> = this.entries(),
+  ): number {
     let expired = 0;
     for (const { producerId } of among) {
       if (producerId === resetProducerId) continue;
@@ -426,6 +447,7 @@ export class ProducerState {
       this.mayHaveExpired = true;
       expired++;
     }
+    this.expiries += expired;
     this.#reportSize();
     return expired;
   }

@@ -74,7 +74,7 @@ test('an idle producer takes less than 110 bytes, and keeps its idle time until 
 
 test('a full budget evicts the oldest producers without a transaction, and notes their ids', () => {
   const budget = new Budget(() => 100_000);
-  const memory = new ProducerMemory(budget);
+  const memory = new ProducerMemory(budget, () => 0);
   const state = memory.add(new ProducerState());
   write(state, 0, 0, true);
   for (let id = 2; id < 3_000; id++) {
@@ -85,11 +85,45 @@ test('a full budget evicts the oldest producers without a transaction, and notes
   assert.ok(state.isInTransaction(0, 0));
   assert.equal(state.get(1)?.batches.length, 5);
   for (let id = 2; id < 3_000; id++) assert.equal(state.get(id) === undefined, id <= state.evictedUpTo);
-  const rebuilt = new ProducerState();
-  rebuilt.retainOnly(state.known());
-  assert.equal(rebuilt.evictedUpTo, state.evictedUpTo, 'a truncation has lost the note');
   memory.remove(state);
   assert.equal(budget.used, 0);
+});
+
+test('an early expiry takes the producers that are idle longest in all logs, and no more than it needs', () => {
+  const hourMs = 3_600_000;
+  let limit = Infinity;
+  const budget = new Budget(() => limit);
+  const memory = new ProducerMemory(budget, () => 10 * hourMs);
+  const states = [memory.add(new ProducerState()), memory.add(new ProducerState())];
+  // Each hour has 1,000 producers. Those of the last hour may still retry.
+  for (let hour = 1; hour <= 10; hour++) {
+    const state = states[hour % 2]!;
+    for (let id = 1_000 * hour; id < 1_000 * (hour + 1); id++) write(state, id, id, id === 1_000);
+    state.expire(hour * hourMs, Infinity);
+    state.pack();
+  }
+  const left = (): number[] =>
+    states.flatMap((state) => state.active().map(({ producerId }) => producerId)).sort((a, b) => a - b);
+  limit = budget.used;
+  Array.from(memory.relieve());
+  const [open, oldest, ...others] = left();
+  assert.equal(open, 1_000);
+  assert.ok(oldest! > 4_200 && oldest! < 4_500, `the oldest is ${oldest}`);
+  assert.equal(others.length, 10_999 - oldest!);
+  Array.from(memory.relieve(0));
+  assert.deepEqual([left()[1], left().length, memory.hasEvicted], [10_000, 1_001, false]);
+});
+
+test('a producer that writes during an early expiry stays', () => {
+  const memory = new ProducerMemory(new Budget(() => 1e9), () => 1e9);
+  const state = memory.add(new ProducerState());
+  for (let id = 0; id < 100; id++) write(state, id, id);
+  state.expire(0, Infinity);
+  const steps = memory.relieve(0);
+  steps.next();
+  write(state, 50, 100);
+  Array.from(steps);
+  assert.deepEqual([state.size, state.get(50)?.batches.length], [1, 2]);
 });
 
 test('an eviction spares the first 64 producers of transactions', () => {

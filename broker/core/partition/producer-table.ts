@@ -1,7 +1,7 @@
 // The producers of one partition by their id. Those that wrote last are objects, and the others are packed. No producer is both.
 
 import { PackedProducers } from './packed-producers.ts';
-import type { ProducerEntry, ProducerList } from './producer-entry.ts';
+import type { IdleProducer, ProducerEntry, ProducerList } from './producer-entry.ts';
 
 /** With more objects, a table packs them all. Simulations lower it. */
 export const producerPacking: { objectsMax: number } = { objectsMax: 256 };
@@ -34,6 +34,18 @@ export class ProducerTable implements ProducerList {
     copy.#objects = new Map(this.#objects);
     copy.#packed = this.#packed?.copy();
     return copy;
+  }
+
+  sortedIds(): Float64Array {
+    const ids = new Float64Array(this.length);
+    this.#packed?.writeIds(ids);
+    ids.set([...this.#objects.keys()], this.#packed?.size ?? 0);
+    return ids.sort();
+  }
+
+  /** Only the packed ones. The table may change meanwhile. */
+  idleProducers(idleBefore: number): Iterable<IdleProducer> {
+    return this.#packed?.copy().idleProducers(idleBefore) ?? [];
   }
 
   get(producerId: number): ProducerEntry | undefined {

@@ -101,10 +101,7 @@ export async function expireProducers(
       producers.expire(now, idleMs + doubtMs, step.filter(mayExpire)) +
       producers.expire(now, retryWindowMs + doubtMs, notes);
     expired += count;
-    if (count > 0) {
-      log.snapshots.current = undefined;
-      stored.checkpointDue = true;
-    }
+    if (count > 0) stored.outdateSnapshot();
     isDue ||= step.some(needsStoring);
   }
   if (!isDue || store.state !== 'online') return expired;

@@ -1,93 +1,19 @@
 /** An application leaks producers or transactional ids, in a cluster with tiny budgets. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { ampleLimits, type BudgetTable, budgetTable } from '../../../broker/budget/budget-table.ts';
+import { ampleLimits } from '../../../broker/budget/budget-table.ts';
 import { nameOfClient } from '../../../broker/budget/client-key.ts';
-import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
-import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';
+import { PeerConnection } from '../../../common/peer/peer-connection.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
-import type { RawClient } from '../../support/wire/raw-client.ts';
 import { type ProducerResponse, RawProducer } from '../../support/wire/raw-producer.ts';
-import { orders, ScriptedCluster } from '../scenario/scripted-cluster.ts';
-import { rawClientAt } from '../world/sim-request.ts';
+import { produceOf } from '../../support/wire/requests.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { brokerPort } from '../world/sim-broker.ts';
+import { leaker, minuteMs, noRoom, other, story, tiny } from './leak-cluster.ts';
 
-/** The machines of the two applications. */
-const leaker = 4;
-const other = 5;
-const noRoom = 'NOT_ENOUGH_REPLICAS';
 const noRoomForId = 'COORDINATOR_LOAD_IN_PROGRESS';
-const minuteMs = 60_000;
-
-class LeakCluster extends ScriptedCluster {
-  clientAt(from: number, broker: number): RawClient {
-    return rawClientAt(this.machine(from).ports, this.machine(broker).address, minuteMs);
-  }
-
-  async write(from: number, producerId: number, baseSequence = 0): Promise<number | string> {
-    const timestamp = this.machine(from).clock.wall();
-    const batch = batchOf([record('x', { timestamp })], { producerId, producerEpoch: 0, baseSequence });
-    const answer = await this.clientAt(from, this.partitions()[0]!.leader).produce(orders, batch);
-    return answer.errorCode === 0 ? answer.baseOffset : errorName(answer.errorCode);
-  }
-
-  /** Each producer has the id of its offset. Returns the number of those that got in. */
-  async leakProducers(countMax: number): Promise<number> {
-    let count = 0;
-    while (count < countMax && (await this.write(leaker, count)) === count) count++;
-    return count;
-  }
-
-  producer(from: number, transactionalId: string): RawProducer {
-    const partitions = this.partitions(transactionTopicName);
-    const leader = partitions[coordinatorPartition(transactionalId, partitions.length || 1)]?.leader ?? 1;
-    return new RawProducer(this.clientAt(from, leader), transactionalId);
-  }
-
-  async leakIds(count: number): Promise<string[]> {
-    await this.producer(leaker, 'job-0').findCoordinator();
-    await this.world.sleep(1_000);
-    const codes: string[] = [];
-    while (codes.length < count)
-      codes.push((await this.producer(leaker, `job-${codes.length}`).initOnce({})).code);
-    return codes;
-  }
-
-  async restart(id: number, table: BudgetTable = this.machine(id).budgetTable, downMs = 0): Promise<void> {
-    await this.stop(id);
-    this.machine(id).budgetTable = table;
-    await this.world.sleep(downMs);
-    await this.start([id]);
-    await this.untilWhole();
-    await this.world.sleep(1_000);
-  }
-
-  /** Time passes while all brokers are off, which is cheap to simulate. */
-  async switchOff(ms: number): Promise<void> {
-    this.kill(1, 2, 3);
-    await this.world.sleep(ms);
-    await this.start([1, 2, 3]);
-  }
-}
-
-function story(
-  title: string,
-  tables: readonly BudgetTable[],
-  run: (cluster: LeakCluster) => Promise<void>,
-): void {
-  test(title, () => {
-    const cluster = new LeakCluster(1);
-    cluster.settings.push('transaction.state.log.num.partitions=3', 'log.retention.check.interval.ms=20000');
-    for (const [index, table] of tables.entries()) cluster.machine(index + 1).budgetTable = table;
-    return cluster.world.run(async () => {
-      await cluster.startAll();
-      await run(cluster);
-    }, 90 * minuteMs);
-  });
-}
-
-const tiny = budgetTable(ampleLimits, { producers: 20_000, transactions: 20_000 });
 
 story(
   'a leak of producers is slowed, refused and named, and expires across a restart',
@@ -105,8 +31,9 @@ story(
     assert.equal(await cluster.write(leaker, 0), 0, 'a retry within the delivery timeout');
     await cluster.switchOff(10 * minuteMs);
     await cluster.world.sleep(minuteMs + 10_000);
-    assert.equal(cluster.log(1).producers.size, 0);
-    assert.equal(await cluster.write(other, 1_000, 1), count + 1, 'an expired producer goes on');
+    assert.ok(!cluster.broker(1).budgets.producers.isTight);
+    assert.equal(cluster.log(1).producers.get(0), undefined);
+    assert.equal(await cluster.write(other, 0, 5), count + 1, 'an expired producer goes on');
   },
 );
 
@@ -139,6 +66,51 @@ story('the retry of an evicted batch gets no sequence error after a later batch'
   assert.equal(await cluster.write(leaker, 0), noRoom);
   assert.equal(await cluster.write(leaker, 0, 1), 200);
   assert.equal(await cluster.write(leaker, 0, 2), 201);
+});
+
+story('a refused batch is held first, for a part of its timeout', [tiny], async (cluster) => {
+  await cluster.create(orders, [1]);
+  const count = await cluster.leakProducers(400);
+  const heldMs = async (producerId: number, baseSequence: number, timeoutMs: number): Promise<number> => {
+    const batch = batchOf([record('x')], { producerId, producerEpoch: 0, baseSequence });
+    const sentAt = cluster.nowMs;
+    const answer = await cluster.clientAt(leaker, 1).produce(orders, batch, { timeoutMs });
+    assert.equal(errorName(answer.errorCode), noRoom);
+    return Math.round((cluster.nowMs - sentAt) / 1_000) * 1_000;
+  };
+  assert.deepEqual([await heldMs(count, 0, 30_000), await heldMs(count, 0, 3_000)], [5_000, 1_000]);
+  cluster.log(1).producers.evictOldest();
+  assert.deepEqual([await heldMs(0, 1, 30_000), await heldMs(0, 1, 3_000)], [5_000, 1_000]);
+});
+
+story('the requests that a connection has in flight are held together', [], async (cluster) => {
+  await cluster.create(orders, [1]);
+  await cluster.leakProducers(1);
+  cluster.log(1).producers.pack();
+  cluster.log(1).producers.evictOldest();
+  const target = { host: cluster.machine(1).address, port: brokerPort, timeoutMs: 1_000 };
+  const connection = await PeerConnection.open(cluster.machine(leaker).ports, target, 'client');
+  const send = async (baseSequence: number): Promise<string> => {
+    const batch = batchOf([record('x')], { producerId: 0, producerEpoch: 0, baseSequence });
+    const { responses } = await connection.ask(produceApi, produceOf(orders, batch), minuteMs, 12);
+    return errorName(responses[0]!.partitionResponses[0]!.errorCode);
+  };
+  for (const attempt of ['first', 'second']) {
+    const sentAt = cluster.nowMs;
+    assert.deepEqual(new Set(await Promise.all([1, 2, 3, 4, 5].map(send))), new Set([noRoom]));
+    assert.equal(Math.round((cluster.nowMs - sentAt) / 1_000), 5, attempt);
+  }
+  connection.close();
+});
+
+story('idle producers make room for a new one before it is refused', [tiny], async (cluster) => {
+  await cluster.create(orders, [1]);
+  assert.equal(await cluster.leakProducers(100), 100);
+  await cluster.world.sleep(21_000);
+  await cluster.switchOff(10 * minuteMs);
+  await cluster.world.sleep(5_000);
+  for (let id = 100; id < 210; id++) assert.equal(await cluster.write(leaker, id), id);
+  assert.equal(await cluster.write(leaker, 100), 100, 'a retry');
 });
 
 story('a closed partition forwards no retry of an evicted producer', [], async (cluster) => {
@@ -178,10 +150,10 @@ story('a quiet producer of transactions does not expire early', [tiny], async (c
   await cluster.world.sleep(minuteMs + 5_000);
   await cluster.switchOff(10 * minuteMs);
   await cluster.world.sleep(minuteMs + 10_000);
-  const left = cluster.log(1).producers.active();
+  const { producers } = cluster.log(1);
   assert.deepEqual(
-    left.map(({ producerId }) => producerId),
-    [identity.producerId],
+    [identity.producerId, 1_000_000].map((id) => producers.get(id) !== undefined),
+    [true, false],
   );
 });
 

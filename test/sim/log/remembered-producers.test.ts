@@ -169,6 +169,35 @@ test('a truncation does not bring back expired producers', async () => {
   assert.deepEqual(idsOf(follower), [4]);
 });
 
+test('a truncation needs no memory for expired producers', async () => {
+  const follower = await Follower.start({ segmentBytes: 50_000 });
+  await write(follower, 20);
+  await retain(follower);
+  follower.topics.time.nowMs += expirationMs;
+  await write(follower, 2);
+  await retain(follower);
+  const { producers } = follower.stored.log;
+  let sizeMax = 0;
+  producers.onResized = () => (sizeMax = Math.max(sizeMax, producers.size));
+  await follower.truncate(21);
+  assert.deepEqual([idsOf(follower), sizeMax], [[20], 1]);
+});
+
+test('a truncation keeps the note of an eviction, until that has expired', async () => {
+  const follower = await checkpointed(3);
+  const { producers } = follower.stored.log;
+  producers.evictOldest();
+  await write(follower, 4);
+  await follower.checkpoint();
+  await follower.truncate(6);
+  assert.equal(producers.evictedUpTo, 0);
+  await retain(follower);
+  follower.topics.time.nowMs += expirationMs / 2;
+  await retain(follower);
+  await follower.truncate(5);
+  assert.deepEqual(idsOf(follower), [1, 2, 3, 4]);
+});
+
 test('a start on a full disk without the reserve needs no new snapshot for checkpointed segments', async () => {
   const follower = await checkpointed(4);
   // With a free file of the write-ahead log, the start needs no checkpoint.

@@ -36,6 +36,8 @@ interface LeakPlan {
   readonly connections: number;
   /** The requests that a connection sends at once. */
   readonly pipelined: number;
+  /** A connection ends when all its requests of one round are refused. Each further round would be held for seconds. */
+  readonly givesUp?: boolean;
 }
 
 /** Each connection has its own part of the attempts. Otherwise the quick refusals of one broker would use them up. */
@@ -58,6 +60,7 @@ async function repeatAtLeaders(cluster: LimitedCluster, plan: LeakPlan, step: Le
         served += attempts.filter((name) => name === 'NONE').length;
         left -= attempts.length;
         isLeader = attempts.length === names.length;
+        if (plan.givesUp === true && names.every((name) => refusals.has(name))) left = 0;
       }
       await connection.close();
       if (left <= 0) return;
@@ -79,7 +82,7 @@ export const leakedProducers: Accident = async (cluster, count, onBegin) => {
   let nextId = 1_000_000;
   return repeatAtLeaders(
     cluster,
-    { topic, count, connections: 48, pipelined: 8 },
+    { topic, count, connections: 48, pipelined: 8, givesUp: true },
     async (connection, led) => {
       const batches = led.map((index) => ({
         index,

@@ -41,6 +41,7 @@ import type { PendingFetches } from '../read/pending-fetches.ts';
 import {
   bucketTags,
   compactionEndIn,
+  knownProducersIn,
   resumptionIn,
   type UploadedOffsets,
   uploadedIn,
@@ -338,7 +339,7 @@ export class PartitionFollower implements ReadablePartition {
       const compactionEnd = compactionEndIn(response.unknownTags);
       if (compactionEnd === undefined) stored.noteHoles(batches, response.highWatermark);
       else stored.raiseCompactionEnd(compactionEnd);
-      store.adopt(stored, batches, chunk);
+      store.adopt(stored, batches, chunk, knownProducersIn(response.unknownTags));
       this.fetches.onPlaced(stored.log.logEndOffset, batches.length);
       scheduleFlush();
     }

@@ -1,7 +1,7 @@
 // Slows and then refuses the new producers of the largest client while the budget of producers is tight. A producer that the partition
 // knows always passes. One that has got in may also begin on other partitions, until the budget is full.
 //
-// The error is NOT_ENOUGH_REPLICAS: all clients retry after it, and know that the batch was not stored.
+// The error is NOT_ENOUGH_REPLICAS: clients know that the batch was not stored. They retry it for a while, and then fail.
 
 import type { Budget } from '../../../budget/budget.ts';
 import { type ClientKey, clientOfRequest } from '../../../budget/client-key.ts';
@@ -20,6 +20,7 @@ import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
 import type { RunningProduce } from './append-gate.ts';
 import type { ChainedGate } from './gate-chain.ts';
 import { recordsOf } from './produce-preparation.ts';
+import { type HoldDependencies, RefusalHolds } from './refusal-holds.ts';
 import { sequenceOf } from './refused-batches.ts';
 
 /** A packed producer with one batch. */
@@ -33,36 +34,57 @@ interface ProducingConnection {
   producerId: number;
 }
 
+/** A producer with a later sequence is not new, also if its state has expired. */
+const isNew = (leader: PartitionLeader, records: Uint8Array): boolean =>
+  sequenceOf(records) === 0 && leader.producer(batchProducerId(records, 0)) === undefined;
+
 export class NewProducerGate implements ChainedGate {
   readonly stage = 'partition';
   readonly #budget: Budget;
   readonly #holders: RecentHolders;
   readonly #tasks: Tasks;
+  readonly #holds: RefusalHolds;
   readonly #connections = new WeakMap<ConnectionInfo, ProducingConnection>();
 
-  constructor(budget: Budget, holders: RecentHolders, tasks: Tasks) {
+  constructor(budget: Budget, holders: RecentHolders, dependencies: HoldDependencies) {
     this.#budget = budget;
     this.#holders = holders;
-    this.#tasks = tasks;
+    this.#tasks = dependencies.tasks;
+    this.#holds = new RefusalHolds(
+      dependencies,
+      (leader, records, context) => isNew(leader, records) && this.#lacksRoom(records, context),
+    );
   }
 
   isRedirected(): boolean {
     return false;
   }
 
+  mustWait(request: ProduceRequest, context: RequestContext): boolean {
+    if (!this.#budget.isTight) return false;
+    return this.#isSlowed(request, context) || this.#holds.hasRefusedBatch(request, context);
+  }
+
   /** The first batch stands for the request, because a connection usually has one producer. */
-  mustWait({ topicData }: ProduceRequest, context: RequestContext): boolean {
+  #isSlowed({ topicData }: ProduceRequest, context: RequestContext): boolean {
     const first = topicData[0]?.partitionData[0];
-    if (first === undefined || sequenceOf(recordsOf(first)) !== 0 || !this.#budget.isTight) return false;
+    if (first === undefined || sequenceOf(recordsOf(first)) !== 0) return false;
     const { client, producerId } = this.#connectionOf(context);
     if (producerId === batchProducerId(recordsOf(first), 0)) return false;
     return this.#budget.admit(producerBytes, client) === 'slow';
   }
 
   untilReady(request: ProduceRequest, context: RequestContext): Promise<void> | undefined {
-    if (!this.mustWait(request, context)) return undefined;
+    if (!this.#budget.isTight) return undefined;
+    if (!this.#isSlowed(request, context)) return this.#holds.hold(request, context);
     this.#budget.note('slowed', this.#connectionOf(context).client);
-    return this.#tasks.sleep(slowedMs).then(() => undefined);
+    return this.#tasks.sleep(slowedMs).then(() => this.#holds.hold(request, context));
+  }
+
+  #lacksRoom(records: Uint8Array, context: RequestContext): boolean {
+    const { client, producerId } = this.#connectionOf(context);
+    const hasGotIn = producerId === batchProducerId(records, 0);
+    return this.#budget.admit(producerBytes, hasGotIn ? undefined : client) === 'refuse';
   }
 
   intercept(
@@ -72,18 +94,14 @@ export class NewProducerGate implements ChainedGate {
     data: ProduceRequestPartitionData,
   ): ProduceResponsePartitionResponse | undefined {
     const records = recordsOf(data);
-    // A producer with a later sequence is not new, also if its state has expired.
-    if (sequenceOf(records) !== 0) return undefined;
-    const producerId = batchProducerId(records, 0);
-    if (leader.producer(producerId) !== undefined) return undefined;
+    if (!isNew(leader, records)) return undefined;
     const connection = this.#connectionOf(produce.context);
     const { client } = connection;
-    const hasGotIn = connection.producerId === producerId;
-    if (this.#budget.admit(producerBytes, hasGotIn ? undefined : client) === 'refuse') {
+    if (this.#lacksRoom(records, produce.context)) {
       this.#budget.note('refused', client);
       return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, noRoom);
     }
-    connection.producerId = producerId;
+    connection.producerId = batchProducerId(records, 0);
     // This broker also follows the partitions on which other leaders admit the client.
     const replicaCount = topic.image.partitions[data.index]?.replicas.length ?? 1;
     this.#holders.add(producerBytes * replicaCount, client);
