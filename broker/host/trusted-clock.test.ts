@@ -14,13 +14,15 @@ const dayMs = 86_400_000;
 class SkewedMachine {
   nowMs = 0;
   skewMs: number;
+  sleptMs = 0;
   readonly clock: TrustedClock;
 
   constructor(hasPeers: boolean, skewMs = 0) {
     this.skewMs = skewMs;
     const clock = {
       monotonic: () => monotonicMs(this.nowMs),
-      wall: () => wallMs(startMs + this.nowMs + this.skewMs),
+      wall: () => wallMs(startMs + this.nowMs + this.skewMs + this.sleptMs),
+      sleptMs: () => this.sleptMs,
     };
     this.clock = new TrustedClock({ clock, logger: silentLogger }, hasPeers);
   }
@@ -61,6 +63,19 @@ test('a clock that jumps back is trusted at once, and a pause is no jump', () =>
   assert.equal(machine.clock.doubt(), undefined);
   machine.nowMs += dayMs;
   assert.equal(machine.clock.doubt(), undefined);
+});
+
+test('a sleep is no jump, and neither hides nor ends the doubt about one', () => {
+  const machine = new SkewedMachine(false);
+  for (const sleptMs of [9_000, 18_000, dayMs]) {
+    machine.sleptMs = sleptMs;
+    machine.assertTimes(sleptMs, sleptMs);
+  }
+  machine.skewMs = 30 * dayMs;
+  for (const sleptMs of [2 * dayMs, 3 * dayMs]) {
+    machine.sleptMs = sleptMs;
+    machine.assertTimes(sleptMs, sleptMs + 30 * dayMs);
+  }
 });
 
 test('nothing expires until the first comparison, and then only by the earliest time of a dispute', () => {

@@ -6,7 +6,7 @@
 //   agreed            the time of the majority       the same
 //   disputed, alone   the later time                 the earlier time
 //
-// So in doubt, data lives longer. A jump is found by the first reading after it, and needs no timer.
+// So in doubt, data lives longer. A jump is found by the first reading after it, and needs no timer. A sleep of the machine is no jump.
 
 import type { MonotonicMs, WallMs } from '../../common/base/brand.ts';
 import { type Clock, type TimeRange, unknownTime } from '../../common/port/clock.ts';
@@ -14,7 +14,7 @@ import type { ClockReport } from '../core/health/clock-comparison.ts';
 import { type ClockOutcome, clockToleranceMs, type ClockVerdict } from '../core/health/clock-rule.ts';
 import type { BrokerPorts } from '../ports.ts';
 
-/** A broker without a second clock believes a jump after this time. Its machine may have slept. */
+/** A broker without a second clock believes a jump after this time. The host of its virtual machine may have slept. */
 export const distrustMs = 3_600_000;
 /** A smaller step of the wall clock needs no look at the monotonic clock. */
 const uncheckedStepMs = 1_000;
@@ -38,7 +38,7 @@ const isNear = ({ earliest, latest }: ClockBases, base: number, limitMs: number)
 export class TrustedClock implements Clock {
   /** The function of the machine itself, because each request calls it many times. */
   readonly monotonic: () => MonotonicMs;
-  /** The value of `caudal.health.enable`. */
+  /** True if `caudal.health.enable` and `caudal.clock.check.enable` are. */
   isEnabled: () => boolean = () => true;
   /** False if no other node is known to run. */
   expectsPeer: () => boolean = () => true;
@@ -49,6 +49,7 @@ export class TrustedClock implements Clock {
   #outcome: ClockOutcome;
   #machineBase: number;
   #checkedWallMs: number;
+  #sleptMs: number;
   /** Undefined while nothing contradicts the machine. */
   #other: ClockBases | undefined;
   /** Monotonic. Infinity after a majority has contradicted the machine. */
@@ -64,6 +65,7 @@ export class TrustedClock implements Clock {
     this.#outcome = hasPeers ? 'waiting' : 'alone';
     this.#checkedWallMs = clock.wall();
     this.#machineBase = this.#checkedWallMs - clock.monotonic();
+    this.#sleptMs = clock.sleptMs?.() ?? 0;
     if (!hasPeers) return;
     this.awaitsPeer = () => this.isEnabled() && this.expectsPeer();
     this.onFirstComparison = [];
@@ -130,11 +132,17 @@ export class TrustedClock implements Clock {
     return this.#other === undefined ? 0 : this.monotonic() - this.#contradictedAt;
   }
 
+  /** The time until a broker without a second clock believes its machine. */
+  get distrustLeftMs(): number {
+    return this.#distrustEndsAt - this.monotonic();
+  }
+
   /** Reads the clocks of the machine, and looks for a jump. */
   report(): ClockReport {
     const monotonicMs = this.monotonic();
     const wallMs = this.#machine.wall();
-    const before = this.#machineBase;
+    const hasMoved = Math.abs(wallMs - monotonicMs - this.#machineBase) > uncheckedStepMs;
+    const before = this.#machineBase + (hasMoved ? this.#followSleep() : 0);
     this.#checkedWallMs = wallMs;
     this.#machineBase = wallMs - monotonicMs;
     if (Math.abs(this.#machineBase - before) > clockToleranceMs) {
@@ -144,6 +152,17 @@ export class TrustedClock implements Clock {
     const hasEnded = this.#outcome === 'alone' && monotonicMs >= this.#distrustEndsAt;
     if (this.#other !== undefined && (hasEnded || !this.isEnabled())) this.#trustMachine();
     return { wallMs, monotonicMs };
+  }
+
+  /** Returns how long the machine has slept since the last call. The second time has gone on meanwhile. */
+  #followSleep(): number {
+    const ms = (this.#machine.sleptMs?.() ?? 0) - this.#sleptMs;
+    this.#sleptMs += ms;
+    const other = this.#other;
+    if (other === undefined) return ms;
+    this.#other = { earliest: other.earliest + ms, latest: other.latest + ms };
+    if (other === this.#oldFolder) this.#oldFolder = this.#other;
+    return ms;
   }
 
   /** Takes the answer to a heartbeat. A controller of Apache Kafka or of release 0.3.0 sends no verdict. */

@@ -18,7 +18,7 @@ export interface ProblemSources {
   readonly metadata: Pick<MetadataView, 'image'>;
   /** Undefined if this broker is a cluster of its own. */
   readonly health: Pick<NodeHealth, 'verdict'> | undefined;
-  readonly clock?: Pick<TrustedClock, 'aheadMs' | 'contradictedForMs'>;
+  readonly clock?: Pick<TrustedClock, 'aheadMs' | 'contradictedForMs' | 'distrustLeftMs'>;
   /** Only for a single broker. */
   readonly diskFault?: 'full-disk' | 'failed-disk' | undefined;
 }
@@ -103,8 +103,21 @@ function findingsIn({ metadata, health, clock, diskFault }: ProblemSources): rea
   return findings;
 }
 
+/** Without a second clock, nobody knows that the clock is wrong. */
+function jumpOf(finding: HealthFinding, leftMs: number): BrokerProblem {
+  const problem = brokerProblemOf(finding);
+  return {
+    ...problem,
+    message: `The clock of broker ${finding.broker} has jumped.`,
+    detail: `${problem.detail} Data expires by it again in ${spanText(leftMs)}.`,
+  };
+}
+
 export const brokerProblemsIn = (sources: ProblemSources): BrokerProblem[] =>
   findingsIn(sources).map((finding) => {
+    const { health, clock } = sources;
+    if (finding.cause === 'wrong-clock' && health === undefined && clock !== undefined)
+      return jumpOf(finding, clock.distrustLeftMs);
     // A broker that cannot write asks for its demotion itself, so only the metadata shows it.
     const hasAsked =
       refusesWrites(finding) &&

@@ -92,7 +92,7 @@ export function contextOf(opened: OpenedBroker): BrokerContext {
   const { ports, loaded, storage, configs, node } = opened;
   const { metadata, controller } = opened.cluster;
   const config = (): BrokerConfig => configs.brokerConfig(metadata.image());
-  opened.clock.isEnabled = () => config().caudalHealthEnable;
+  opened.clock.isEnabled = () => loaded.config.caudalClockCheckEnable && config().caudalHealthEnable;
   if (node !== undefined)
     opened.clock.expectsPeer = () =>
       node.formingBrokers > 1 || node.voterIds().some((id) => id !== loaded.config.nodeId);
@@ -145,6 +145,7 @@ export async function openContext(
   const owner = ownerOf(loaded);
   const configs = new ConfigCache(owner);
   const directory = loaded.dataDirectories[0]!;
+  options.clock.isEnabled = () => loaded.config.caudalClockCheckEnable;
   options.clock.compareWithFolder(lastUseOf(ports.disk, directory));
   const reasons: Partial<Record<'recovery' | 'cluster', (() => string | undefined) | undefined>> = {};
   options.onWait?.(() => (reasons.recovery ?? reasons.cluster)?.());

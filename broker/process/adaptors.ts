@@ -1,5 +1,6 @@
 // The ports of a broker process, implemented by the adaptors of common/os.
 
+import { uptime } from 'node:os';
 import { budgetTable } from '../budget/budget-table.ts';
 import { createBudgets } from '../budget/budgets.ts';
 import { onDemand } from '../host/on-demand.ts';
@@ -60,13 +61,16 @@ function lazySchemaChecks(logger: Logger): SchemaChecks {
   };
 }
 
+const sleptMs = (): number => 1_000 * uptime() - systemClock.monotonic();
+
 export function portsFor(logger: Logger): BrokerPorts {
   keepSpareDescriptors(spareDescriptors);
   const fileRanges = lateFileRanges(logger);
   return {
     budgets: createBudgets(budgetTable(processLimits())),
     fileRanges,
-    clock: systemClock,
+    // On Linux, the uptime includes a suspend. The monotonic clock of macOS does so itself.
+    clock: process.platform === 'linux' ? { ...systemClock, sleptMs } : systemClock,
     timers: systemTimers,
     random: systemRandom,
     disk: nodeDiskWith(logger),

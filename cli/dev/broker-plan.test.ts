@@ -14,6 +14,7 @@ test('one broker with a data folder uses the ports 9092 and 9644, the folder its
       [
         '--data-dir=data',
         '--admin=127.0.0.1:9644',
+        '--set=caudal.clock.check.enable=false',
         '--set=caudal.topic.undelete.ms=86400000',
         '--listener=127.0.0.1:9092',
       ],
@@ -28,6 +29,7 @@ test('the brokers of a cluster have ports that are 100 apart, and a zone and a f
     '--node-id=2',
     '--admin=127.0.0.1:9844',
     '--peers=127.0.0.1:9193,127.0.0.1:9293,127.0.0.1:9393',
+    '--set=caudal.clock.check.enable=false',
     '--set=caudal.topic.undelete.ms=86400000',
     '--set=broker.rack=zone-b',
     '--listener=127.0.0.1:9292',

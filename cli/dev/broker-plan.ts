@@ -113,6 +113,8 @@ export async function planBrokers(
   return all.map((listeners) => {
     const { id, client, internal, admin, registry } = listeners;
     const settings = Object.entries({
+      // A laptop sleeps, and a test may move the clock.
+      'caudal.clock.check.enable': 'false',
       ...(isTemporary ? temporarySettings(all.length) : {}),
       ...(isTemporary && options.output === 'json' ? {} : undeleteSettings),
       ...(all.length > 1 && { 'broker.rack': `zone-${'abcde'[id - 1]}` }),

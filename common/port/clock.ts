@@ -7,6 +7,8 @@ export interface Clock {
   monotonic(): MonotonicMs;
   /** Whole milliseconds; for timestamps that people and clients see. May jump. */
   wall(): WallMs;
+  /** Grows while the machine sleeps and `monotonic` stands still. Only differences count. It is slow, and missing if unknown. */
+  sleptMs?(): number;
   /** Defined while the clock of the machine may be wrong. Only the clock of a broker knows that. */
   doubt?(): TimeRange | undefined;
   /** True if `wall` may differ from the clock of the machine, which dates the files. */

@@ -97,6 +97,7 @@ const balanceConfigs = [
   'quorum.voters.max',
   'auto.replica.rebalance.enable',
   'caudal.health.enable',
+  'caudal.clock.check.enable',
   'caudal.remote.url',
   'caudal.remote.endpoint',
   'caudal.remote.region',

@@ -27,15 +27,17 @@ class SingleBroker {
     return this.broker.replicas.visibleTopicByName('orders')!.replicas[0]!.stored.log;
   }
 
-  async start(skewMs: number): Promise<void> {
+  async start(skewMs: number, settings: readonly string[] = []): Promise<void> {
     this.machine.clock.skewMs = skewMs;
-    this.broker = await startBroker(this.machine, { settings: ['log.retention.check.interval.ms=200'] });
+    this.broker = await startBroker(this.machine, {
+      settings: ['log.retention.check.interval.ms=200', ...settings],
+    });
     await this.world.sleep(3_000);
   }
 
-  async restart(skewMs: number): Promise<void> {
+  async restart(skewMs: number, settings: readonly string[] = []): Promise<void> {
     await this.broker.stop();
-    await this.start(skewMs);
+    await this.start(skewMs, settings);
   }
 
   /** The record has no timestamp, so the broker dates it. */
@@ -106,14 +108,41 @@ story('a start that is a month behind dates no recovered record too early', asyn
 story('a single broker names a jump of its clock as a problem', async ({ machine, broker, world }) => {
   machine.clock.skewMs = monthMs;
   await world.sleep(1_000);
-  assert.equal(brokerProblemsIn(broker)[0]?.detail, 'The clock is 30 days ahead.');
+  assert.equal(
+    brokerProblemsIn(broker)[0]?.detail,
+    'The clock is 30 days ahead. Data expires by it again in 60 minutes.',
+  );
+});
+
+story(
+  'a single broker whose machine has slept expires records at once, and has no problem',
+  async (single) => {
+    await single.restart(0);
+    single.machine.clock.suspendedMs = monthMs;
+    await single.world.sleep(3_000);
+    single.assertRecords(0);
+    assert.deepEqual(brokerProblemsIn(single.broker), []);
+  },
+);
+
+story('caudal.clock.check.enable=false believes a late start and a jump', async (single) => {
+  await single.restart(monthMs, ['caudal.clock.check.enable=false']);
+  single.assertRecords(0);
+  await single.write();
+  single.machine.clock.skewMs = 2 * monthMs;
+  await single.world.sleep(3_000);
+  single.assertRecords(0);
+  assert.deepEqual(brokerProblemsIn(single.broker), []);
 });
 
 story('the status of a single broker names a jump of its clock, and its full disk', async (single) => {
   const { clock, disk } = single.machine;
   assert.doesNotMatch(await single.status(), /Broker 1|loss/);
   clock.skewMs = monthMs;
-  assert.match(await single.status(), /^Broker 1 has a wrong clock\. The clock is 30 days ahead\.$/m);
+  assert.match(
+    await single.status(),
+    /^The clock of broker 1 has jumped\. The clock is 30 days ahead\. Data expires/m,
+  );
   disk.capacityBytes = 0;
   await single.write();
   assert.match(await single.status(), /^Broker 1 has a full disk\.$/m);

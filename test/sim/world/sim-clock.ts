@@ -18,6 +18,8 @@ export class SimClock implements Clock {
   skewMs = 0;
   /** A further offset, for a sick clock. The models allow for `skewMs`, but this one must do no harm. */
   errorMs = 0;
+  /** The time for which the machine was suspended. Only its wall clock has gone on meanwhile. */
+  suspendedMs = 0;
 
   constructor(time: SimTime) {
     this.#time = time;
@@ -28,6 +30,10 @@ export class SimClock implements Clock {
   }
 
   wall(): WallMs {
-    return wallMs(Math.floor(simEpochMs + this.#time.nowMs + this.skewMs + this.errorMs));
+    return wallMs(Math.floor(simEpochMs + this.#time.nowMs + this.skewMs + this.errorMs + this.suspendedMs));
+  }
+
+  sleptMs(): number {
+    return this.suspendedMs;
   }
 }

@@ -78,4 +78,13 @@ export const brokerBalanceConfigDefinitions = [
     documentation:
       'Compares the disks, links and clocks of the brokers. A sick broker loses its leaderships and leaves the in-sync replicas until it is healthy again.',
   },
+  {
+    name: 'caudal.clock.check.enable',
+    type: 'boolean',
+    default: 'true',
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Lets nothing expire by a clock that has jumped, or that other brokers contradict. With false, the broker believes its machine, as in caudal dev. That suits a virtual machine on a laptop.',
+  },
 ] as const;
