@@ -296,6 +296,9 @@ export class LogStore {
     const hasGap = stored.log.adopt(bytes, owner, this.context.clock.wall());
     producers.retainsOnly = undefined;
     if (producers.expiries > expiries) stored.outdateSnapshot();
+    // A replay of the copied batches would bring their producers back.
+    if (producers.expiries > 0 && stored.log.logEndOffset >= (known?.end ?? Infinity))
+      this.askForCheckpoint();
     this.#writer.dirty.add(stored);
     if (!hasGap) return;
     stored.skipOffsets();

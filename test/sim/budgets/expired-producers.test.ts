@@ -79,6 +79,7 @@ story(
     for (const partition of [0, 1, 2]) assert.deepEqual(idsOn(cluster, 2, partition), [200]);
     assert.deepEqual(await writeAll(cluster, quiet, { baseSequence: 1 }), [204]);
     assert.deepEqual(await writeAll(cluster, 200, { ...backfill, baseSequence: 1 }), [201], 'a retry');
+    await cluster.world.sleep(2_000);
     await cluster.switchOff(0);
     await cluster.world.sleep(5_000);
     assert.deepEqual(idsOn(cluster, 2), [quiet, 200], 'after a crash');
