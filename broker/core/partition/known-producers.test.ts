@@ -1,3 +1,4 @@
+/** The ranges of known producers, and a state that retains only those. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Offset } from '../../../common/base/brand.ts';
