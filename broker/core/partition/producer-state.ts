@@ -221,7 +221,7 @@ export class ProducerState {
     return false;
   }
 
-  #update(next: ProducerEntry, offset: number): void {
+  #setIfRetained(next: ProducerEntry, offset: number): void {
     if (this.#isRetained(next, offset)) this.#set(next.producerId, next);
     else if (this.get(next.producerId) !== undefined) this.#set(next.producerId, undefined);
   }
@@ -268,7 +268,8 @@ export class ProducerState {
       currentTxnFirstOffset: begins ? baseOffset : open,
       lastTimestamp: timestamp,
     };
-    this.#update(next, lastOffset);
+    if (this.retainsOnly === undefined) this.#set(batch.producerId, next);
+    else this.#setIfRetained(next, lastOffset);
   }
 
   /** Updates the state after a marker was appended at `offset`. Returns the transaction that it aborted, if it had records. */
@@ -288,7 +289,7 @@ export class ProducerState {
       currentTxnFirstOffset: -1,
       lastTimestamp: timestamp,
     };
-    this.#update(next, offset);
+    this.#setIfRetained(next, offset);
     if (firstOffset < 0) return undefined;
     const ended = { producerId, firstOffset, lastOffset: offset };
     this.transactions.end(ended);

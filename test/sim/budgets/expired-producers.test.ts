@@ -12,7 +12,15 @@ import { produceOf } from '../../support/wire/requests.ts';
 import { offsetOrError } from '../../support/wire/responses.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { askBroker } from '../world/sim-request.ts';
-import { type LeakCluster, leaker, minuteMs, noRoom, other, story, tiny } from './leak-cluster.ts';
+import {
+  type LeakCluster,
+  leaker,
+  minuteMs,
+  noRoom,
+  other,
+  story as scenario,
+  tiny,
+} from './leak-cluster.ts';
 
 const dayMs = 1_440 * minuteMs;
 const ample = budgetTable(ampleLimits);
@@ -59,7 +67,7 @@ const idsOn = (cluster: LeakCluster, id: number, partition = 0): number[] =>
     (a, b) => a - b,
   );
 
-story(
+scenario(
   'a moved topic brings back no expired producer, and serves a quiet one',
   [ample, tiny],
   async (cluster) => {
@@ -92,7 +100,7 @@ story(
   },
 );
 
-story('a follower that returns drops the producers that have expired meanwhile', [], async (cluster) => {
+scenario('a follower that returns drops the producers that have expired meanwhile', [], async (cluster) => {
   cluster.settings.push('producer.id.expiration.ms=1000');
   await cluster.create(orders, [1, 2], { 'min.insync.replicas': '1' });
   await cluster.restart(1);
@@ -106,7 +114,7 @@ story('a follower that returns drops the producers that have expired meanwhile',
   assert.deepEqual(idsOn(cluster, 2), [5]);
 });
 
-story('a new replica keeps the producers that its leader has evicted', [tiny], async (cluster) => {
+scenario('a new replica keeps the producers that its leader has evicted', [tiny], async (cluster) => {
   await cluster.create(orders, [2, 1]);
   assert.equal(await cluster.leakProducers(300), 300);
   await moveTo(cluster, 1);
@@ -115,24 +123,28 @@ story('a new replica keeps the producers that its leader has evicted', [tiny], a
   assert.equal(await cluster.write(leaker, 0), 0, 'a retry');
 });
 
-story('a follower expires the idle producers of other logs before it evicts one', [tiny], async (cluster) => {
-  await cluster.create(orders, [1]);
-  assert.equal(await cluster.leakProducers(120), 120);
-  await idleFor(cluster, 11 * minuteMs);
-  await cluster.create('events', [2]);
-  for (let producerId = 1_000; producerId < 1_100; producerId++) {
-    const batch = batchOf([record('x', { timestamp: -1 })], {
-      producerId,
-      producerEpoch: 0,
-      baseSequence: 0,
-    });
-    await cluster.clientAt(other, 2).append('events', batch);
-  }
-  const partitions = [{ partitionIndex: 0, replicas: [2, 1] }];
-  const request = alterPartitionReassignmentsRequest({ topics: [{ name: 'events', partitions }] });
-  await cluster.client.cluster.askAdmin(alterPartitionReassignmentsApi, request);
-  await cluster.until(() => cluster.partition('events').isr.length === 2);
-  assert.equal(cluster.log(1, 'events').producers.active().length, 100);
-  assert.ok(cluster.log(1).producers.size < 120);
-  assert.equal(await cluster.write(other, 0, 1), 120, 'an expired producer goes on');
-});
+scenario(
+  'a follower expires the idle producers of other logs before it evicts one',
+  [tiny],
+  async (cluster) => {
+    await cluster.create(orders, [1]);
+    assert.equal(await cluster.leakProducers(120), 120);
+    await idleFor(cluster, 11 * minuteMs);
+    await cluster.create('events', [2]);
+    for (let producerId = 1_000; producerId < 1_100; producerId++) {
+      const batch = batchOf([record('x', { timestamp: -1 })], {
+        producerId,
+        producerEpoch: 0,
+        baseSequence: 0,
+      });
+      await cluster.clientAt(other, 2).append('events', batch);
+    }
+    const partitions = [{ partitionIndex: 0, replicas: [2, 1] }];
+    const request = alterPartitionReassignmentsRequest({ topics: [{ name: 'events', partitions }] });
+    await cluster.client.cluster.askAdmin(alterPartitionReassignmentsApi, request);
+    await cluster.until(() => cluster.partition('events').isr.length === 2);
+    assert.equal(cluster.log(1, 'events').producers.active().length, 100);
+    assert.ok(cluster.log(1).producers.size < 120);
+    assert.equal(await cluster.write(other, 0, 1), 120, 'an expired producer goes on');
+  },
+);

@@ -339,7 +339,7 @@ export class PartitionFollower implements ReadablePartition {
       const compactionEnd = compactionEndIn(response.unknownTags);
       if (compactionEnd === undefined) stored.noteHoles(batches, response.highWatermark);
       else stored.raiseCompactionEnd(compactionEnd);
-      store.adopt(stored, batches, chunk, knownProducersIn(response.unknownTags));
+      store.adopt(stored, batches, chunk, response.unknownTags && knownProducersIn(response.unknownTags));
       this.fetches.onPlaced(stored.log.logEndOffset, batches.length);
       scheduleFlush();
     }

@@ -35,12 +35,12 @@ export function followerTags(
 ): UnknownTag[] | undefined {
   const {
     uploadedTags,
-    stored: { compactionEnd, log },
+    stored: { compactionEnd, highWatermark, log },
   } = leader;
   if (readBytes === 0) return uploadedTags;
   const tags = fetchOffset < compactionEnd ? withCompactionEnd(uploadedTags, compactionEnd) : uploadedTags;
   // A follower in sync sees each producer when the leader does. Damage can leave the state of the producers incomplete.
-  if (fetchOffset >= leader.highWatermark || log.isDamaged) return tags;
+  if (fetchOffset >= highWatermark || log.isDamaged) return tags;
   const { end, tag } = producersOf(leader);
   // So the field at most doubles a response. Fewer bytes of records bring back few producers.
   return fetchOffset < end && tag.bytes.length <= readBytes ? [...(tags ?? []), tag] : tags;

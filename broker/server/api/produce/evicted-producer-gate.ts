@@ -37,6 +37,7 @@ export function evictedProducerGate(dependencies: HoldDependencies): ChainedGate
     mustWait: (request, context) => memory.hasEvicted && holds.hasRefusedBatch(request, context),
     untilReady: (request, context) => (memory.hasEvicted ? holds.hold(request, context) : undefined),
     intercept(produce, topic, leader, data) {
+      if (leader.stored.log.producers.evictedUpTo < 0) return undefined;
       if (!mayBeEvicted(leader, recordsOf(data), produce.context)) return undefined;
       return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, mayBeRetry);
     },
