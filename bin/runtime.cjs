@@ -86,6 +86,13 @@ function environment() {
   return env;
 }
 
+function heapFlag() {
+  const limitMiB = process.env.CAUDAL_MEMORY_LIMIT_MIB || '';
+  return /^[1-9]\d{2,6}$/.test(limitMiB)
+    ? `--max-old-space-size=${Math.floor((Number(limitMiB) * 60) / 100)}`
+    : '--max-old-space-size-percentage=60';
+}
+
 /** Returns what `spawn` needs to run `caudal` with `args`. Throws an error that says what to install if no Node works. */
 function commandLine(args) {
   checkSystem();
@@ -94,9 +101,7 @@ function commandLine(args) {
       `${root} has no build. An install from git needs npm, without --ignore-scripts. In any other case, run \`npm pack\` in a clone of the repository, and install the tarball that it makes. In a checkout, run \`make build\``,
     );
   const isOperator = args[0] === 'operator';
-  const memory = isOperator
-    ? ['--max-semi-space-size=1']
-    : ['--max-semi-space-size=4', '--max-old-space-size-percentage=60'];
+  const memory = isOperator ? ['--max-semi-space-size=1'] : ['--max-semi-space-size=4', heapFlag()];
   const experimental = [
     ...(isOperator ? ['--heap-growing-percent=30'] : []),
     '--disable-warning=ExperimentalWarning',

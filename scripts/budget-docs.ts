@@ -83,7 +83,7 @@ export function budgetSections(): string {
   const pool = ['All budgets together', ...sizes(({ poolBytes }) => poolBytes)];
   return [
     table(['Budget', 'Holds', ...headings, 'When it is short'], budgets),
-    `The budget \`descriptors\` gives clients a part of the limit of open files: ${connections.join(', or ')}.`,
+    `The budget \`descriptors\` gives clients a part of the limit of open files: ${connections.join(', or ')}. On Linux, they also borrow most of the rest while the broker does not use it.`,
     'The budgets share their memory, so one has less while others use much. The rest is reserved:',
     `${table(['Memory for', ...headings], [pool, ...fixed])}\n`,
   ].join('\n\n');

@@ -2,7 +2,7 @@
 //
 //   memory = reserves + caches + pool
 //
-// All budgets of memory share the pool, because few brokers need all of them at once. Each has a floor that the others cannot take, and
+// All budgets of memory share the pool, because few brokers need all of them at once. Each has a floor that it always gets, and
 // a maximum. State takes its part of the pool first, because it cannot be dropped. Buffers come next, and work gets the rest.
 
 const mib = 1024 * 1024;
@@ -38,7 +38,7 @@ const bufferShares: Record<BufferKind, Share> = {
   requests: { floor: 1 / 16, max: 1 / 2 },
   responses: { floor: 1 / 16, max: 1 / 4 },
   sockets: { floor: 1 / 64, max: 1 / 6 },
-  connections: { floor: 1 / 16, max: 3 / 4 },
+  connections: { floor: 1 / 16, max: 7 / 8 },
 };
 
 /** Each kind of work takes at most an eighth of the memory, and at most this many MiB. */
@@ -79,7 +79,7 @@ export interface BudgetTable {
   readonly poolBytes: number;
   /** The part of the pool that state may take. It fits in the heap. */
   readonly stateBytes: number;
-  /** Descriptors that clients cannot take. `log` is for the write-ahead log, snapshots and other files that are no segments. */
+  /** Reserved descriptors. Clients may borrow the unused ones. `log` is for the write-ahead log, snapshots and other files that are no segments. */
   readonly files: Readonly<Record<'runtime' | 'peers' | 'log' | 'segments' | 'admin' | 'registry', number>>;
   readonly shares: Readonly<Record<BudgetKind, Share>>;
 }

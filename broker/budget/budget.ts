@@ -17,6 +17,7 @@ export interface Holder {
 
 /** Further clients share one account for each address. From twice this number on, they share `otherClients`. */
 export const accountsMax = 1_000;
+export const tightShare = 0.75;
 const slowFactor = 12;
 const refuseFactor = 64;
 
@@ -48,7 +49,7 @@ export class Budget {
 
   /** While this is false, no client is slowed or refused for a small amount. */
   get isTight(): boolean {
-    return this.#used > this.limit * 0.75;
+    return this.#used > this.limit * tightShare;
   }
 
   /** Changes nothing. */

@@ -33,7 +33,7 @@ test('all budgets together stay below the limits of memory and heap, from 256 Mi
         const table = tableOf(memoryMiB, heapShare);
         const budgets = createBudgets(table);
         const ranks = [stateKinds, ['connections'], ['requests', 'responses', 'sockets'], workKinds] as const;
-        const [state, connections, buffers, work] = ranks.map((kinds: readonly BudgetKind[]) => {
+        const [state, , buffers, work] = ranks.map((kinds: readonly BudgetKind[]) => {
           for (const kind of isReversed ? kinds.toReversed() : kinds) {
             assert.ok(budgets[kind].room > 0, kind);
             budgets[kind].charge(budgets[kind].room);
@@ -41,7 +41,9 @@ test('all budgets together stay below the limits of memory and heap, from 256 Mi
           return kinds.reduce((sum, kind) => sum + budgets[kind].used, 0);
         });
         const { garbage, ...reserves } = table.reserves;
-        const total = state! + connections! + buffers! + work! + sumOf(reserves) + sumOf(table.caches);
+        // Connections have borrowed the floors of others, and give them back.
+        const total =
+          state! + budgets.connections.limit + buffers! + work! + sumOf(reserves) + sumOf(table.caches);
         assert.ok(garbage > 0 && total + garbage <= memoryMiB * mib, `${total} bytes at ${memoryMiB} MiB`);
         assert.ok(reserves.runtime >= 64 * mib);
         assert.ok(state! < 0.6 * table.limits.heapBytes);
@@ -68,6 +70,22 @@ test('work gives way to buffers, and buffers give way to state', () => {
   assert.equal(budgets.groups.limit, groups);
   budgets.groups.charge(groups!);
   assert.ok(budgets.requests.limit < requests!);
+});
+
+test('a new table changes the limits at once, and tells the owners of caches', () => {
+  const budgets = createBudgets(tableOf(4096));
+  const told: number[] = [];
+  budgets.follow(({ caches }) => void told.push(caches.readAhead / mib));
+  budgets.producers.charge(120 * mib);
+  const answers = [512, 4096].map((memoryMiB) => {
+    budgets.resize(tableOf(memoryMiB));
+    return [budgets.requests.limit < 114 * mib, budgets.producers.admit(mib)];
+  });
+  assert.deepEqual(answers, [
+    [true, 'refuse'],
+    [false, 'go'],
+  ]);
+  assert.deepEqual(told, [128, 32, 128]);
 });
 
 test('a client that is alone is slowed at 75 % and refused at 88 %', () => {

@@ -1,6 +1,6 @@
-// The budgets of one process, and the pool that they share.
+// The budgets of one process, and the pool that they share. A new table changes all limits of memory at once.
 
-import { Budget } from './budget.ts';
+import { Budget, tightShare } from './budget.ts';
 import {
   type BudgetKind,
   type BudgetTable,
@@ -9,46 +9,114 @@ import {
   stateKinds,
   workKinds,
 } from './budget-table.ts';
+import { OpenFiles } from './open-files.ts';
 
 export interface Budgets extends Readonly<Record<BudgetKind, Budget>> {
+  /** The memory limit can change. So read it for each use, or call `follow`. */
   readonly table: BudgetTable;
+  readonly openFiles: OpenFiles;
+  /** The part of `connections` that has not logged in. Strangers must not make state expire. */
+  readonly strangers: Budget;
+  /** Calls `onTable` at once, and with each new table. */
+  follow(onTable: (table: BudgetTable) => void): void;
+  resize(table: BudgetTable): void;
 }
 
 /** These budgets hold clients back. The others only make work slower. */
 export const clientBudgetKinds: readonly BudgetKind[] = [...stateKinds, ...bufferKinds, 'descriptors'];
 export const budgetKinds: readonly BudgetKind[] = [...clientBudgetKinds, ...workKinds];
+/** The unused part of this state expires early while its budget is tight. */
+export const expiringKinds: readonly BudgetKind[] = ['producers', 'transactions'];
 
-export function createBudgets(table: BudgetTable = budgetTable()): Budgets {
-  const { shares, stateBytes, poolBytes } = table;
-  const floorsOf = (kinds: readonly BudgetKind[]): number =>
-    kinds.reduce((sum, kind) => sum + shares[kind].floor, 0);
-  const workFloors = floorsOf(workKinds);
-  const budgets = { descriptors: new Budget(() => shares.descriptors.max) } as Record<BudgetKind, Budget>;
-  const members: { readonly budget: Budget; readonly floor: number; readonly countedMax: number }[] = [];
-  // A budget gives way to those of its own rank, and of the ranks before it.
-  const addRank = (kinds: readonly BudgetKind[], bytes: number): void => {
-    const count = members.length + kinds.length;
-    for (const kind of kinds) {
-      const { floor, max } = shares[kind];
-      const budget: Budget = new Budget(() => {
-        let left = bytes;
-        for (let at = 0; at < count; at++) {
-          const other = members[at]!;
-          if (other.budget !== budget)
-            left -= Math.max(other.floor, Math.min(other.countedMax, other.budget.used));
-        }
-        return Math.max(floor, Math.min(max, left));
-      });
-      budgets[kind] = budget;
-      // An administrator may create topics beyond their budget. That must not lock all clients out.
-      members.push({ budget, floor, countedMax: kind === 'topics' ? max : Infinity });
-    }
+/** State begins to expire while the connections can still grow by this factor. */
+const connectionsGrowth = 17 / 16;
+/** Connections fill a budget of state only to this share. So they cause no refusal and no eviction there. */
+const squeezedShare = 0.8;
+
+export function createBudgets(first: BudgetTable = budgetTable()): Budgets {
+  const limits = {} as Record<BudgetKind, () => number>;
+  const openFiles = new OpenFiles(first);
+  const budgets = {
+    ...Object.fromEntries(budgetKinds.map((kind) => [kind, new Budget(() => limits[kind]())])),
+    descriptors: openFiles.ofClients,
+  } as Record<BudgetKind, Budget>;
+  const followers: ((table: BudgetTable) => void)[] = [];
+  const all = {
+    ...budgets,
+    openFiles,
+    strangers: new Budget(),
+    table: first,
+    follow(onTable: (table: BudgetTable) => void): void {
+      followers.push(onTable);
+      onTable(all.table);
+    },
+    resize(table: BudgetTable): void {
+      all.table = table;
+      for (const onTable of followers) onTable(table);
+    },
   };
-  addRank(stateKinds, stateBytes);
-  // A burst of requests can wait, so it must close no connection.
+  all.follow((table) => void Object.assign(limits, limitsOf(table, all)));
+  return all;
+}
+
+/** Another budget takes its use from the pool, within these bounds. */
+interface PoolClaim {
+  readonly budget: Budget;
+  readonly min: number;
+  readonly max: number;
+}
+
+function leftOf(bytes: number, claims: readonly PoolClaim[]): number {
+  let left = bytes;
+  for (let at = 0; at < claims.length; at++) {
+    const { budget, min, max } = claims[at]!;
+    left -= Math.max(min, Math.min(max, budget.used));
+  }
+  return left;
+}
+
+function limitsOf(
+  { shares, stateBytes, poolBytes }: BudgetTable,
+  budgets: Budgets,
+): Partial<Record<BudgetKind, () => number>> {
+  const limits: Partial<Record<BudgetKind, () => number>> = {};
+  // An administrator may create topics beyond their budget. That must not lock all clients out.
+  const claimOf = (kind: BudgetKind): PoolClaim => ({
+    budget: budgets[kind],
+    min: shares[kind].floor,
+    max: kind === 'topics' ? shares[kind].max : Infinity,
+  });
+  const floorOf = (kind: BudgetKind): PoolClaim => ({ ...claimOf(kind), max: shares[kind].floor });
+  const setLimit = (kind: BudgetKind, bytes: number, all: readonly PoolClaim[]): void => {
+    const { floor, max } = shares[kind];
+    const others = all.filter(({ budget }) => budget !== budgets[kind]);
+    limits[kind] = () => Math.max(floor, Math.min(max, leftOf(bytes, others)));
+  };
+  // A budget gives way to those of its own rank, and of the ranks before it.
+  const state = stateKinds.map(claimOf);
+  const buffers = [...state, ...bufferKinds.map(claimOf)];
+  for (const kind of stateKinds) setLimit(kind, stateBytes, state);
   const trafficKinds = bufferKinds.filter((kind) => kind !== 'connections');
-  addRank(['connections'], poolBytes - workFloors - floorsOf(trafficKinds));
-  addRank(trafficKinds, poolBytes - workFloors);
-  addRank(workKinds, poolBytes);
-  return { ...budgets, table };
+  for (const kind of trafficKinds) setLimit(kind, poolBytes, [...buffers, ...workKinds.map(floorOf)]);
+  for (const kind of workKinds) setLimit(kind, poolBytes, [...buffers, ...workKinds.map(claimOf)]);
+
+  // Connections borrow the unused floors of state and work. A burst of requests can wait, so it must close no connection.
+  const lenders = [...state, ...workKinds.map(floorOf)].map((claim) => ({ ...claim, min: 0 }));
+  const sharedBytes = trafficKinds.reduce((left, kind) => left - shares[kind].floor, poolBytes);
+  setLimit('connections', sharedBytes, lenders);
+
+  // While connections lack room, the budgets of expiring state are tight, until they have freed that room or reach their floor.
+  for (const kind of expiringKinds) {
+    const ownLimit = limits[kind]!;
+    limits[kind] = () => {
+      const usersBytes = budgets.connections.used - budgets.strangers.used;
+      const wanted = Math.min(shares.connections.max, usersBytes * connectionsGrowth);
+      const lacking = wanted - Math.max(shares.connections.floor, leftOf(sharedBytes, lenders));
+      if (lacking <= 0) return ownLimit();
+      const { used } = budgets[kind];
+      const squeezed = Math.ceil(Math.max((used - lacking) / tightShare, used / squeezedShare));
+      return Math.min(ownLimit(), Math.max(shares[kind].floor, squeezed));
+    };
+  }
+  return limits;
 }

@@ -25,7 +25,7 @@ import { replacedTopicsIn } from '../core/removal/replaced-topics.ts';
 import { isMirrored } from '../core/metadata/feature-records/topic-mirror.ts';
 import { hiddenName } from '../../common/protocol/hidden-name.ts';
 import { undeleteVersion } from '../core/metadata/features.ts';
-import { budgetTable } from '../budget/budget-table.ts';
+import { type Budgets, createBudgets } from '../budget/budgets.ts';
 import { dateAfterComparison } from '../log/segment/undated-segments.ts';
 import { IndexPages } from '../log/segment/index-pages.ts';
 
@@ -86,10 +86,31 @@ function knownPartitions(image: MetadataImage, configs: ConfigCache): OpenStoreO
   };
 }
 
-function tailCacheOf(pool: ChunkPool, bytesMax: number): TailCache {
+function chunkPoolOf(budgets: Budgets, hasBucket: boolean): ChunkPool {
+  const options = { chunkBytesMin: limits.poolChunkBytesMin, freeBytesMax: 0 };
+  budgets.follow((table) => {
+    // An upload returns the memory of a whole object at once, and the next one needs it again.
+    options.freeBytesMax =
+      table.caches.freeChunks + (hasBucket ? bucketLimitsWithin(table).objectBytesMax : 0);
+  });
+  return new ChunkPool(options);
+}
+
+function filePoolOf(disk: BrokerPorts['disk'], budgets: Budgets): FilePool {
+  const pages = new IndexPages();
+  budgets.follow(({ caches }) => pages.resize(caches.indexes));
+  const files = new FilePool(disk, budgets.table.files.segments, pages);
+  budgets.openFiles.segments = () => files.openFiles;
+  files.mayGrow = () => budgets.openFiles.hasRoomForSegment();
+  return files;
+}
+
+function tailCacheOf(pool: ChunkPool, budgets: Budgets): TailCache {
   return new TailCache({
     pool,
-    bytesMax: Math.max(limits.tailSmallBytesMax, bytesMax),
+    get bytesMax() {
+      return Math.max(limits.tailSmallBytesMax, budgets.table.caches.tail);
+    },
     smallBytesMax: limits.tailSmallBytesMax,
     copyBytesMax: limits.tailCopyBytesMax,
     appendChunkBytes: limits.tailAppendChunkBytes,
@@ -100,13 +121,8 @@ function tailCacheOf(pool: ChunkPool, bytesMax: number): TailCache {
 export async function openPartitionLogs(options: PartitionLogsOptions): Promise<PartitionLogs> {
   const { ports, directory, image, configs, removed, onWalFailure } = options;
   const { disk, crc32c, clock, random, logger } = ports;
-  const table = ports.budgets?.table ?? budgetTable();
-  const pool = new ChunkPool({
-    chunkBytesMin: limits.poolChunkBytesMin,
-    // An upload returns the memory of a whole object at once, and the next one needs it again.
-    freeBytesMax:
-      table.caches.freeChunks + (ports.bucket === undefined ? 0 : bucketLimitsWithin(table).objectBytesMax),
-  });
+  const budgets = ports.budgets ?? createBudgets();
+  const pool = chunkPoolOf(budgets, ports.bucket !== undefined);
   const walFolder = `${directory}/wal`;
   const foreign = !disk.exists(walFolder);
   options.onStep?.(() => 'reading the write-ahead log');
@@ -124,8 +140,8 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
       onWalFailure?.(error);
     },
   });
-  const tail = tailCacheOf(pool, table.caches.tail);
-  const files = new FilePool(disk, table.files.segments, new IndexPages({ bytesMax: table.caches.indexes }));
+  const tail = tailCacheOf(pool, budgets);
+  const files = filePoolOf(disk, budgets);
   files.clock = clock;
   const budget = ports.timers?.budget ?? unlimitedBudget;
   dateAfterComparison(files, clock, budget);
@@ -137,8 +153,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
         directory,
         files,
         tail,
-        pendingBytesMax: () =>
-          Math.min(limits.walPendingBytesMax, (ports.budgets?.table ?? table).reserves.log),
+        pendingBytesMax: () => Math.min(limits.walPendingBytesMax, budgets.table.reserves.log),
         crc32c,
         clock,
         budget,

@@ -2,7 +2,7 @@
 // the compiled code of Node's own modules, and each start would compile them again.
 
 import { mayUseNodeInternals, nodeFfi } from '../../common/os/node-internals.ts';
-import { MemoryPressure } from './memory-pressure.ts';
+import type { MemoryRemedies } from './memory-pressure.ts';
 
 const firstCheckMs = 2_000;
 const checkMs = 5_000;
@@ -24,31 +24,28 @@ export function keepHeapSmall(): void {
     // Code that is stored after a change of flags would not fit the next start.
     process.getBuiltinModule('node:module').flushCompileCache();
     // By default, the heap grows to four times its live objects. With very many connections, this flag saves a third of the memory.
-    setFlag('--heap-growing-percent=100');
+    setGrowth(growingPercent);
     // The young generation is small. Its collection would spend more time waiting for other threads than they save.
     setFlag('--no-parallel-scavenge');
     void collectWhenIdle({ isIdleFor, residentBytes, collect }, startBytes);
-    watchMemoryLimit();
   }, firstCheckMs / 2).unref();
 }
 
-function watchMemoryLimit(): void {
-  const limitBytes = process.constrainedMemory();
-  // Without a limit, Node reports 0 or about 2^64.
-  if (limitBytes === 0 || limitBytes > Number.MAX_SAFE_INTEGER) return;
-  const pressure = new MemoryPressure({
-    limitBytes,
-    residentBytes,
-    nowMs: () => performance.now(),
-    setTight: (isTight) => setFlag(`--heap-growing-percent=${isTight ? 25 : 100}`),
-    returnFreePages,
-    collect: () => {
-      collectGarbage({ type: 'major', execution: 'sync' });
-      returnFreePages();
-    },
-  });
-  const check = (): void => void setTimeout(check, pressure.check()).unref();
-  check();
+export const heapRemedies: MemoryRemedies = {
+  setTight: (isTight) => setGrowth(isTight ? 25 : 100),
+  returnFreePages,
+  collect: () => {
+    collectGarbage({ type: 'major', execution: 'sync' });
+    returnFreePages();
+  },
+};
+
+/** A long start may have come near the limit already. */
+let growingPercent = 100;
+
+function setGrowth(percent: number): void {
+  growingPercent = percent;
+  setFlag(`--heap-growing-percent=${percent}`);
 }
 
 export interface WatchedProcess {

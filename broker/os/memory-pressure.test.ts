@@ -9,8 +9,8 @@ function remediesAt(percents: readonly number[], freePercent = 0): string[] {
   let nowMs = 0;
   const remedies: string[] = [];
   const pressure = new MemoryPressure({
-    limitBytes: 100,
-    residentBytes: () => resident,
+    limitBytes: () => 100,
+    usedBytes: () => resident,
     nowMs: () => nowMs,
     setTight: (isTight) => remedies.push(isTight ? 'tight' : 'relaxed'),
     returnFreePages: () => {

@@ -4,20 +4,24 @@
 /** From this share of the limit on, the heap grows in small steps, and free pages go back to the kernel. */
 const tightShare = 0.6;
 const relaxedShare = 0.5;
-/** From this share on, a full collection is worth its pause. The limit also counts the memory of the kernel. */
+/** From this share on, a full collection is worth its pause. With cgroup v1, the rest includes the memory of the kernel. */
 const criticalShare = 0.88;
 /** Each remedy may take this share of the time, also if it does not help. */
 const timeShareMax = 0.02;
 const tightCheckMs = 250;
-const relaxedCheckMs = 1_000;
+export const relaxedCheckMs = 1_000;
 
-export interface LimitedProcess {
-  readonly limitBytes: number;
-  residentBytes(): number;
-  nowMs(): number;
+export interface MemoryRemedies {
   setTight(isTight: boolean): void;
   returnFreePages(): void;
   collect(): void;
+}
+
+export interface LimitedProcess extends MemoryRemedies {
+  limitBytes(): number;
+  /** The memory that counts for the limit, and that the kernel cannot reclaim. */
+  usedBytes(): number;
+  nowMs(): number;
 }
 
 export class MemoryPressure {
@@ -41,7 +45,7 @@ export class MemoryPressure {
   }
 
   #isAbove(share: number): boolean {
-    return this.#process.residentBytes() > share * this.#process.limitBytes;
+    return this.#process.usedBytes() > share * this.#process.limitBytes();
   }
 
   #apply(remedy: 'returnFreePages' | 'collect'): void {

@@ -53,18 +53,20 @@ export function dataPart(
   const trust = ports.fileRanges && { port: ports.fileRanges, clock };
   storage.store.context.files.trust = trust;
   const trustMs = (): number => config().caudalVerificationTrustMs;
+  const readLimits = sequentialReadLimitsWithin(ports.budgets.table);
+  ports.budgets.follow((table) => void Object.assign(readLimits, sequentialReadLimitsWithin(table)));
   const readPath = new ReadPath({
     budget: ports.timers.budget,
     pool: storage.pool,
     crc32c,
     coldReadsMax: limits.coldReadsMax,
-    inAdvance: { tasks, limits: sequentialReadLimitsWithin(ports.budgets.table) },
+    inAdvance: { tasks, limits: readLimits },
     ranges: trust && { ...trust, trustMs, unsentMax: unsentRangesMax },
   });
-  const { peers } = ports.budgets.table.reserves;
+  const followerBytes = (): number => Math.ceil(ports.budgets.table.reserves.peers / replicas.brokers.size);
   // A follower has one fetch at a time, so equal parts of the reserve need no accounts.
   const maxBytes = (isFollower = false): number =>
-    Math.min(config().fetchMaxBytes, isFollower ? Math.ceil(peers / replicas.brokers.size) : Infinity);
+    Math.min(config().fetchMaxBytes, isFollower ? followerBytes() : Infinity);
   const remoteWaitMs = (): number => config().remoteFetchMaxWaitMs;
   const remoteTimeoutMs = (): number => config().remoteListOffsetsRequestTimeoutMs;
   const logDir = storage.store.context.directory;

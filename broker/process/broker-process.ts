@@ -39,6 +39,7 @@ import { prometheusText } from '../../common/telemetry/prometheus.ts';
 import { startTelemetry } from '../telemetry/sdk.ts';
 import type { Telemetry } from '../telemetry/telemetry.ts';
 import { budgetTable } from '../budget/budget-table.ts';
+import { LimitWatch } from './limit-watch.ts';
 import { processLimits } from './process-limits.ts';
 import { portsFor } from './adaptors.ts';
 import { bucketSettingsOf, cloneOriginSettingsOf, openBucket } from './bucket.ts';
@@ -65,6 +66,7 @@ export class BrokerProcess {
   readonly #stopping = new AbortController();
   #admin: LateListener | undefined;
   #registry: RegistryPort | undefined;
+  #limits: LimitWatch | undefined;
   #broker: Broker | undefined;
   #isFormed = false;
   #bucket: ObjectStore | undefined;
@@ -96,6 +98,8 @@ export class BrokerProcess {
     this.#registry = await openRegistryPort(loaded, logger);
     const registry = this.#registry && { host: loaded.registry!.host, port: this.#registry.port };
     const ports = portsFor(logger);
+    const limits = new LimitWatch(ports.budgets, logger);
+    this.#limits = limits;
     if (loaded.config.caudalRemoteUrl !== '') this.#bucket = openBucket(bucketSettingsOf(loaded.config));
     const origin = cloneOriginSettingsOf(loaded.config);
     this.#cloneOrigin = origin && openBucket(origin);
@@ -119,6 +123,7 @@ export class BrokerProcess {
       },
     });
     this.#broker = broker;
+    limits.check();
     await this.#registry?.serve(broker, ports, this.#metrics);
     warnOfMissingUsers(broker.metadata.image(), this.#options);
     warnOfIdleValues(broker.metadata.image().configs, broker.config, ports.logger);
@@ -128,7 +133,8 @@ export class BrokerProcess {
     await broker.untilFormed();
     this.#isFormed = true;
     const registryChecks = broker.registryHealth === undefined ? [] : [broker.registryHealth];
-    this.#health.serves(broker.storage, [...(await this.#clusterChecks(broker)), ...registryChecks]);
+    const clusterChecks = await this.#clusterChecks(broker);
+    this.#health.serves(broker.storage, [() => limits.health(), ...clusterChecks, ...registryChecks]);
   }
 
   /** Returns the health checks of a cluster; none for a single broker, which does not load this code. */
@@ -251,6 +257,7 @@ export class BrokerProcess {
       this.#admin?.close(),
       this.#registry?.close(),
     ]);
+    this.#limits?.stop();
     this.#stopWatching();
   }
 }

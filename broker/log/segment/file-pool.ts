@@ -49,6 +49,8 @@ export class FilePool {
   isClosed = false;
   /** Called once before the damaged indexes of a segment are rebuilt. */
   onDamagedIndex: ((logPath: string) => void) | undefined;
+  /** While it returns false, a further file replaces another one. */
+  mayGrow: () => boolean = () => true;
   readonly indexPages: IndexPages;
   readonly #disk: Disk;
   readonly #filesMax: number;
@@ -78,7 +80,7 @@ export class FilePool {
   }
 
   #makeRoom(): void {
-    if (this.#entries.size < this.#filesMax) return;
+    if (this.#entries.size < this.#filesMax && this.mayGrow()) return;
     for (const [path, entry] of this.#entries) {
       if (entry.leases > 0) continue;
       this.#entries.delete(path);

@@ -38,7 +38,7 @@ interface IndexPage {
 }
 
 export class IndexPages {
-  readonly limits: IndexLimits;
+  limits: IndexLimits;
   /** Each read has a file open. */
   readonly reads: ConcurrencyLimit = new ConcurrencyLimit(8);
   /** For work that no caller waits for. */
@@ -50,6 +50,11 @@ export class IndexPages {
 
   constructor(changed: Partial<IndexLimits> = {}) {
     this.limits = { bytesMax: budgetTable().caches.indexes, ...indexLimits, ...changed };
+  }
+
+  resize(bytesMax: number): void {
+    this.limits = { ...this.limits, bytesMax };
+    this.charge(0);
   }
 
   get usedBytes(): number {

@@ -46,9 +46,9 @@ export class ClientConnections {
   }
 
   /** An idle connection of the largest client. */
-  idle(): CountedConnection | undefined {
+  idle(idleMsMin: number = this.#idleMsMin): CountedConnection | undefined {
     const found = longestIdle(this.#largest());
-    return found !== undefined && found.connection.idleMs >= this.#idleMsMin ? found : undefined;
+    return found !== undefined && found.connection.idleMs >= idleMsMin ? found : undefined;
   }
 
   /** The connection that must close because of `added`. That may be `added` itself. */

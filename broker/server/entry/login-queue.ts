@@ -2,7 +2,9 @@
 // slice, so the requests of connected clients and the heartbeats run between them.
 //
 // A waiting connection is not read, and its timeouts have not begun. The addresses take turns.
-// Only a few logins are unfinished at a time. Otherwise their later steps would pile up, and time out together.
+// Only a few logins wait for the broker at a time. Otherwise their later steps would pile up, and time out together.
+// More may wait for their clients, because a distant one needs four round trips. Their number grows with the logins that succeed,
+// so a busy client with many connections gets no more of them than it can finish in time.
 
 import { type Tasks, timedOut } from '../../../common/flow/tasks.ts';
 import type { Clock } from '../../../common/port/clock.ts';
@@ -10,6 +12,8 @@ import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 
 export interface QueuedLogin {
   readonly remoteAddress: string;
+  /** It is 0 while the client waits for the broker. */
+  readonly idleMs: number;
   setQueued(isQueued: boolean): void;
 }
 
@@ -17,7 +21,10 @@ export interface QueuedLogin {
 const burstMax = 8;
 const burstPeriodMs = 100;
 const loginsPerSliceMax = 8;
-const unfinishedMax = 32;
+const waitingForBrokerMax = 32;
+/** Each login that succeeds adds a place for this time. */
+const addedPlaceMs = 1_000;
+const addedPlacesMax = 224;
 /** If no login ends for so long, the oldest one loses its place. So silent connections cannot stop the queue. */
 const placeWaitMs = 25;
 
@@ -35,6 +42,8 @@ export class LoginQueue {
   readonly #waiting = new Map<string, Set<QueuedLogin>>();
   /** Logins that have left the queue, the oldest first. */
   readonly #unfinished = new Set<QueuedLogin>();
+  /** The times of the latest successes, the oldest first. */
+  #successes: number[] = [];
   #onFreePlace: (() => void) | undefined;
   #isDraining = false;
   #burstBeganAt = -Infinity;
@@ -55,11 +64,13 @@ export class LoginQueue {
   }
 
   onFinished(login: QueuedLogin): void {
-    if (this.#unfinished.delete(login)) this.#onFreePlace?.();
+    if (!this.#unfinished.delete(login)) return;
+    if (this.#successes.push(this.#clock.monotonic()) > addedPlacesMax) this.#successes.shift();
+    this.#onFreePlace?.();
   }
 
   remove(login: QueuedLogin): void {
-    this.onFinished(login);
+    if (this.#unfinished.delete(login)) this.#onFreePlace?.();
     const ofAddress = this.#waiting.get(login.remoteAddress);
     ofAddress?.delete(login);
     if (ofAddress?.size === 0) this.#waiting.delete(login.remoteAddress);
@@ -77,12 +88,21 @@ export class LoginQueue {
   async #drain(): Promise<void> {
     this.#isDraining = true;
     while (this.#waiting.size > 0) {
-      if (this.#unfinished.size >= unfinishedMax) await this.#untilFreePlace();
+      if (this.#isFull()) await this.#untilFreePlace();
       const since = this.#clock.monotonic();
       await this.#budget.nextSlice();
       for (let left = loginsAfter(this.#clock.monotonic() - since); left > 0; left--) this.#beginNext();
     }
     this.#isDraining = false;
+  }
+
+  #isFull(): boolean {
+    const since = this.#clock.monotonic() - addedPlaceMs;
+    this.#successes = this.#successes.filter((at) => at > since);
+    if (this.#unfinished.size >= waitingForBrokerMax + this.#successes.length) return true;
+    let count = 0;
+    for (const login of this.#unfinished) if (login.idleMs === 0) count++;
+    return count >= waitingForBrokerMax;
   }
 
   async #untilFreePlace(): Promise<void> {
@@ -94,7 +114,7 @@ export class LoginQueue {
 
   #beginNext(): void {
     const [ofAddress] = this.#waiting.values();
-    if (ofAddress === undefined || this.#unfinished.size >= unfinishedMax) return;
+    if (ofAddress === undefined || this.#isFull()) return;
     const login = ofAddress.values().next().value!;
     ofAddress.delete(login);
     this.#waiting.delete(login.remoteAddress);

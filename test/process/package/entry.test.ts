@@ -67,13 +67,15 @@ test('both entries give Node the same flags, arguments and variables', async (co
     NODE_COMPILE_CACHE: join(cwd, 'code'),
     CAUDAL_CODE_COPIES: join(cwd, 'copies'),
   };
-  for (const [args, internals] of [
-    [['broker', 'two words', ''], ''],
-    [['operator'], 'on'],
-    [['broker'], 'off'],
-    [['operator'], 'off'],
+  for (const [args, internals, limitMiB] of [
+    [['broker', 'two words', ''], '', ''],
+    [['operator'], 'on', '512'],
+    [['broker'], 'off', '513'],
+    [['operator'], 'off', ''],
+    [['broker'], '', '512M'],
+    [['broker'], '', '99'],
   ] as const) {
-    const env = { ...common, CAUDAL_NODE_INTERNALS: internals };
+    const env = { ...common, CAUDAL_NODE_INTERNALS: internals, CAUDAL_MEMORY_LIMIT_MIB: limitMiB };
     const starts = [];
     for (const file of ['bin/caudal', 'bin/caudal.js']) {
       const start = startOf(await runCaudal({ words: [join(cwd, file)], cwd, env }, args));

@@ -2,7 +2,7 @@
  * A new cgroup with a memory limit and without swap, as a container has. It needs root. The limit also counts the page cache
  * and the memory of the kernel. No existing cgroup is changed.
  */
-import { existsSync, mkdtempSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 const root = '/sys/fs/cgroup';
@@ -23,6 +23,7 @@ export class MemoryLimit implements Disposable {
   readonly within: readonly string[];
   readonly #group: string;
   readonly #events: string;
+  readonly #limit: string;
 
   constructor(bytes: number) {
     const membership = readFileSync('/proc/self/cgroup', 'utf8');
@@ -41,7 +42,18 @@ export class MemoryLimit implements Disposable {
     writeFileSync(file(limit), String(bytes));
     if (existsSync(file(swap))) writeFileSync(file(swap), '0');
     this.#events = file(events);
+    this.#limit = file(limit);
     this.within = ['sh', '-c', 'echo $$ > "$0" && exec "$@"', join(this.#group, 'cgroup.procs')];
+  }
+
+  resize(bytes: number): void {
+    writeFileSync(this.#limit, String(bytes));
+  }
+
+  /** Like `within`, but for a child group without a limit of its own, as in a slice of systemd. */
+  withinChild(): readonly string[] {
+    mkdirSync(join(this.#group, 'child'));
+    return this.within.with(-1, join(this.#group, 'child/cgroup.procs'));
   }
 
   /** The number of processes that the kernel has killed at the limit. */
@@ -51,6 +63,7 @@ export class MemoryLimit implements Disposable {
 
   /** Its processes must have ended. */
   [Symbol.dispose](): void {
+    if (existsSync(join(this.#group, 'child'))) rmdirSync(join(this.#group, 'child'));
     rmdirSync(this.#group);
   }
 }

@@ -33,7 +33,7 @@ export class ReadBuffers {
   logs = 0;
   readonly pool: ChunkPool;
   readonly #budget: Budget;
-  readonly #limits: BucketLimits;
+  #limits!: BucketLimits;
   readonly #clock: Pick<Clock, 'monotonic'>;
   /** The downloaded ranges, least recently used first. */
   readonly #buffers = new Set<ReadBuffer>();
@@ -41,7 +41,7 @@ export class ReadBuffers {
   constructor(pool: ChunkPool, clock: Pick<Clock, 'monotonic'>, budgets: Budgets) {
     this.pool = pool;
     this.#clock = clock;
-    this.#limits = bucketLimitsWithin(budgets.table);
+    budgets.follow((table) => void (this.#limits = bucketLimitsWithin(table)));
     this.#budget = budgets.downloads;
   }
 

@@ -1,0 +1,109 @@
+// Follows the memory limit of a running broker, which Kubernetes and systemd can change, and counts its open files.
+// The budgets follow the limit at once. Only a restart changes the size of the heap.
+
+import { readdirSync, statSync } from 'node:fs';
+import { totalmem } from 'node:os';
+import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import { budgetTable, stateKinds } from '../budget/budget-table.ts';
+import type { Budgets } from '../budget/budgets.ts';
+import { CgroupMemory, unreclaimableBytes } from '../os/cgroup-memory.ts';
+import { heapRemedies } from '../os/heap.ts';
+import { MemoryPressure, relaxedCheckMs } from '../os/memory-pressure.ts';
+import { memoryBytesForHeap, memoryBytesWithin, memoryLimitVariable } from './process-limits.ts';
+
+/** A list of more descriptors would stop the event loop for too long. */
+const listedFilesMax = 8_192;
+
+const mibOf = (bytes: number): number => Math.floor(bytes / 2 ** 20);
+
+export class LimitWatch {
+  readonly #budgets: Budgets;
+  readonly #logger: Logger;
+  readonly #cgroup = new CgroupMemory();
+  readonly #pressure = new MemoryPressure({
+    ...heapRemedies,
+    limitBytes: () => this.#budgets.table.limits.memoryBytes,
+    usedBytes: () => (this.#folder && unreclaimableBytes(this.#folder)) || process.memoryUsage.rss(),
+    nowMs: () => performance.now(),
+  });
+  readonly #startMemoryBytes: number;
+  /** The group of version 2 that has the limit. It also counts sockets, and the other processes that share the limit. */
+  #folder: string | undefined;
+  #timer: NodeJS.Timeout;
+  #heapProblem = '';
+
+  constructor(budgets: Budgets, logger: Logger) {
+    this.#budgets = budgets;
+    this.#logger = logger;
+    this.#startMemoryBytes = budgets.table.limits.memoryBytes;
+    this.#checkHeap();
+    this.#timer = setTimeout(() => this.check(), relaxedCheckMs).unref();
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
+
+  /** An autoscaler may change the limit often. So the broker needs attention only if the heap holds its clients back. */
+  health(): HealthCheck {
+    const isHeldBack = this.#isHeapTooSmall() && stateKinds.some((kind) => this.#budgets[kind].isTight);
+    return { name: 'memory', state: isHeldBack ? 'degraded' : 'ok', reason: this.#heapProblem };
+  }
+
+  /** Call it when the listeners open, because clients may come at once. It then repeats itself. */
+  check(): void {
+    clearTimeout(this.#timer);
+    let waitMs = relaxedCheckMs;
+    try {
+      this.#followMemory();
+      if (this.#budgets.table.limits.memoryBytes < totalmem()) waitMs = this.#pressure.check();
+      this.#countOpenFiles();
+    } catch (error) {
+      // The process may have no free descriptor. The last values stay.
+      if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
+    }
+    this.#timer = setTimeout(() => this.check(), waitMs).unref();
+  }
+
+  #followMemory(): void {
+    const { bytes, folder } = this.#cgroup.limit();
+    const memoryBytes = memoryBytesWithin(bytes);
+    this.#folder = bytes === memoryBytes ? folder : undefined;
+    const { limits } = this.#budgets.table;
+    if (memoryBytes === limits.memoryBytes) return;
+    this.#budgets.resize(budgetTable({ ...limits, memoryBytes }));
+    this.#logger.info('the memory limit has changed, and the budgets follow it', {
+      fromMiB: mibOf(limits.memoryBytes),
+      toMiB: mibOf(memoryBytes),
+    });
+    this.#checkHeap();
+  }
+
+  #isHeapTooSmall(): boolean {
+    const { memoryBytes, heapBytes } = this.#budgets.table.limits;
+    return memoryBytes > this.#startMemoryBytes && heapBytes < memoryBytes / 2;
+  }
+
+  #checkHeap(): void {
+    const { memoryBytes, heapBytes } = this.#budgets.table.limits;
+    this.#heapProblem = '';
+    if (heapBytes <= memoryBytes && !this.#isHeapTooSmall()) return;
+    const limitMiB = mibOf(memoryBytes);
+    const remedy =
+      memoryBytesForHeap() === memoryBytes
+        ? 'Restart the broker'
+        : `Set ${memoryLimitVariable}=${limitMiB}, and restart the broker`;
+    this.#heapProblem = `the heap of ${mibOf(heapBytes)} MiB does not suit the memory limit of ${limitMiB} MiB. ${remedy}`;
+    this.#logger.warn('the heap needs a restart', { reason: this.#heapProblem });
+  }
+
+  /** Linux 6.2 and later tell the number as the size of the folder. Without a number, no reserve is lent. */
+  #countOpenFiles(): void {
+    const folder = '/proc/self/fd';
+    const size = statSync(folder, { throwIfNoEntry: false })?.size;
+    const mayList = this.#budgets.table.limits.openFiles <= listedFilesMax;
+    if (size === undefined || (size === 0 && !mayList)) return;
+    this.#budgets.openFiles.onCount(size || readdirSync(folder).length);
+  }
+}
