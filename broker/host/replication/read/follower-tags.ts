@@ -6,22 +6,24 @@ import type { PartitionLeader } from '../partition-leader.ts';
 
 /** The field then has 16 KiB. With more ranges, a follower keeps the expired producers between the closest ones. */
 const idRangesMax = 1024;
+/** A new field needs a pass over all producers. So the old one stays until this share of them has expired. */
+const expiredShareMax = 1 / 16;
 
 interface ToldProducers {
-  readonly changes: number;
+  readonly expiries: number;
   readonly end: number;
   readonly tag: UnknownTag;
 }
 
-/** A field stays true while the log only grows. A new one is better only after an expiry. */
+/** A field stays true, because the log of a leader only grows. */
 const toldProducers = new WeakMap<PartitionLeader, ToldProducers>();
 
 function producersOf(leader: PartitionLeader): ToldProducers {
-  const { producers, truncations, writtenOffset: end } = leader.stored.log;
-  const changes = producers.expiries + truncations;
+  const { producers, writtenOffset: end } = leader.stored.log;
+  const { expiries, size } = producers;
   let told = toldProducers.get(leader);
-  if (told?.changes !== changes) {
-    told = { changes, end, tag: knownProducersTag(producers.known(end, idRangesMax)) };
+  if (told === undefined || expiries - told.expiries > size * expiredShareMax) {
+    told = { expiries, end, tag: knownProducersTag(producers.known(end, idRangesMax)) };
     toldProducers.set(leader, told);
   }
   return told;
@@ -39,8 +41,10 @@ export function followerTags(
   } = leader;
   if (readBytes === 0) return uploadedTags;
   const tags = fetchOffset < compactionEnd ? withCompactionEnd(uploadedTags, compactionEnd) : uploadedTags;
-  // A follower in sync sees each producer when the leader does. Damage can leave the state of the producers incomplete.
-  if (fetchOffset >= highWatermark || log.isDamaged) return tags;
+  // A follower in sync sees each producer when the leader does.
+  if (fetchOffset >= highWatermark) return tags;
+  // The state of the producers may be incomplete: after damage, and while a former leader truncates its log.
+  if (log.isDamaged || leader.hasEnded) return tags;
   const { end, tag } = producersOf(leader);
   // So the field at most doubles a response. Fewer bytes of records bring back few producers.
   return fetchOffset < end && tag.bytes.length <= readBytes ? [...(tags ?? []), tag] : tags;
