@@ -15,6 +15,7 @@ class SkewedMachine {
   nowMs = 0;
   skewMs: number;
   sleptMs = 0;
+  uptimeErrorMs = 0;
   readonly clock: TrustedClock;
 
   constructor(hasPeers: boolean, skewMs = 0) {
@@ -22,7 +23,7 @@ class SkewedMachine {
     const clock = {
       monotonic: () => monotonicMs(this.nowMs),
       wall: () => wallMs(startMs + this.nowMs + this.skewMs + this.sleptMs),
-      sleptMs: () => this.sleptMs,
+      sleptMs: () => this.sleptMs + this.uptimeErrorMs,
     };
     this.clock = new TrustedClock({ clock, logger: silentLogger }, hasPeers);
   }
@@ -77,6 +78,15 @@ test('a sleep is no jump, and neither hides nor ends the doubt about one', () =>
     machine.assertTimes(sleptMs, sleptMs + 30 * dayMs);
   }
 });
+
+for (const errorMs of [30 * dayMs, -30 * dayMs])
+  test(`an uptime that jumps by ${errorMs} ms does not move the time`, () => {
+    const machine = new SkewedMachine(true);
+    machine.hear('agreed');
+    machine.uptimeErrorMs = errorMs;
+    machine.skewMs = 2_000;
+    machine.assertTimes(2_000, 2_000);
+  });
 
 test('nothing expires until the first comparison, and then only by the earliest time of a dispute', () => {
   const machine = new SkewedMachine(true, dayMs);

@@ -141,8 +141,8 @@ export class TrustedClock implements Clock {
   report(): ClockReport {
     const monotonicMs = this.monotonic();
     const wallMs = this.#machine.wall();
-    const hasMoved = Math.abs(wallMs - monotonicMs - this.#machineBase) > uncheckedStepMs;
-    const before = this.#machineBase + (hasMoved ? this.#followSleep() : 0);
+    const movedMs = wallMs - monotonicMs - this.#machineBase;
+    const before = this.#machineBase + (Math.abs(movedMs) > uncheckedStepMs ? this.#followSleep(movedMs) : 0);
     this.#checkedWallMs = wallMs;
     this.#machineBase = wallMs - monotonicMs;
     if (Math.abs(this.#machineBase - before) > clockToleranceMs) {
@@ -155,9 +155,11 @@ export class TrustedClock implements Clock {
   }
 
   /** Returns how long the machine has slept since the last call. The second time has gone on meanwhile. */
-  #followSleep(): number {
+  #followSleep(movedMs: number): number {
     const ms = (this.#machine.sleptMs?.() ?? 0) - this.#sleptMs;
     this.#sleptMs += ms;
+    // The uptime of a container may be virtual, and jump by itself. So it can only confirm a step of the wall clock.
+    if (ms < 0 || ms > movedMs + clockToleranceMs) return 0;
     const other = this.#other;
     if (other === undefined) return ms;
     this.#other = { earliest: other.earliest + ms, latest: other.latest + ms };
