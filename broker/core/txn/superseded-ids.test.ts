@@ -21,6 +21,7 @@ const used = (names: readonly string[], idleMs: number, state: TransactionState 
       ({
         transactionalId,
         state,
+        producerEpoch: 1,
         lastUpdateMs: now - idleMs - 10_000 * (names.length - 1 - at),
       }) as Transaction,
   );
@@ -28,8 +29,8 @@ const used = (names: readonly string[], idleMs: number, state: TransactionState 
 const numbered = (prefix: string, from: number, to: number): string[] =>
   Array.from({ length: to - from }, (_, at) => `${prefix}${from + at}`);
 
-function expiring(transactions: readonly Transaction[]): string[] {
-  const ids = new SupersededIds(config, now, 0);
+function expiring(transactions: readonly Transaction[], idBytes = 0): string[] {
+  const ids = new SupersededIds(config, now, idBytes);
   for (const transaction of transactions) ids.add(transaction);
   return [...ids.oldestFirst()].filter((one) => ids.mayExpire(one)).map((one) => one.transactionalId);
 }
@@ -87,4 +88,15 @@ test('a series is found among more single ids than the search remembers', () => 
   const singles = Array.from({ length: 3_000 }, (_, at) => `batch${at}-0-1`);
   const all = used([...singles, ...numbered('a-0-', 0, 9)], 2 * hourMs);
   assert.deepEqual(expiring(all), ['a-0-0']);
+});
+
+test('a busy pool whose names look like those of Flink keeps its ids', () => {
+  const pool = used(numbered('connect-orders-1-', 0, 150), 0).map((one) => ({ ...one, producerEpoch: 2 }));
+  assert.deepEqual(expiring(pool), []);
+});
+
+test('the idle threads of an application keep their ids beside a leak of newer ones', () => {
+  const threads = used(numbered('app-0a1b2c3d-abcd-4ef0-8123-0a1b2c3d4e5f-', 1, 33), 20 * hourMs);
+  const leak = used(numbered('job-', 0, 2_000), 2 * hourMs);
+  assert.deepEqual(expiring([...threads, ...leak], 300 * 20_000).slice(0, 2), ['job-0', 'job-1']);
 });

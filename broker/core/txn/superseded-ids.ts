@@ -23,6 +23,10 @@ const keptOfSeries = 8;
 const idleMsMin = 3_600_000;
 /** An id need not be idle if its subtask has counted this far since. A large job can fill the budget in less than an hour. */
 const countsBehindMin = 100;
+/** Transaction version 2 raises the epoch at each end. An id with a higher epoch was used again, so it may belong to a living pool. */
+const usedOnceEpochMax = 1;
+/** A series without counts may be the idle threads of an application. It is a leak from one id for this many bytes of all ids: 0.5 %. */
+const bytesPerLeakedId = 60_000;
 const minuteMs = 60_000;
 
 /** Flink has at most 32,768 subtasks. A longer number is a time or a part of a UUID. */
@@ -40,31 +44,39 @@ function seriesOf(transaction: Transaction): string | undefined {
   return pattern === transactionalId ? undefined : `${isCommit(transaction)} ${pattern}`;
 }
 
+interface Series {
+  size: number;
+  /** The ids that it keeps, the oldest first. */
+  readonly newest: Transaction[];
+}
+
 export class SupersededIds {
   readonly #config: TxnConfig;
   readonly #now: WallMs;
-  /** The ids that each series keeps, the oldest first. */
-  readonly #newest = new Map<string, Transaction[]>();
+  readonly #series = new Map<string, Series>();
   /** By the minute of the last use, so that no step sorts all ids. */
   readonly #superseded = new Map<number, Transaction[]>();
   readonly #seriesMax: number;
+  readonly #leakSizeMin: number;
 
   /** `idBytes` is the memory of all ids. */
   constructor(config: TxnConfig, now: WallMs, idBytes: number) {
     this.#config = config;
     this.#now = now;
     this.#seriesMax = 1_000 + idBytes / 4_096;
+    this.#leakSizeMin = idBytes / bytesPerLeakedId;
   }
 
   add(transaction: Transaction): void {
     if (isOpen(transaction)) return;
     if (this.#hasExpired(transaction)) return this.#supersede(transaction);
-    const series = seriesOf(transaction);
-    if (series === undefined) return;
+    const name = seriesOf(transaction);
+    if (name === undefined) return;
     // Each name may be a series of its own. Forgetting the series bounds the memory, and only keeps more ids.
-    if (this.#newest.size > this.#seriesMax) this.#newest.clear();
-    const newest = this.#newest.get(series) ?? [];
-    if (newest.length === 0) this.#newest.set(series, newest);
+    if (this.#series.size > this.#seriesMax) this.#series.clear();
+    const series = this.#series.get(name) ?? { size: 0, newest: [] };
+    if (series.size++ === 0) this.#series.set(name, series);
+    const { newest } = series;
     const before = newest.findLastIndex(({ lastUpdateMs }) => lastUpdateMs <= transaction.lastUpdateMs);
     newest.splice(before + 1, 0, transaction);
     if (newest.length > keptOfSeries) this.#supersede(newest.shift()!);
@@ -84,12 +96,15 @@ export class SupersededIds {
   }
 
   mayExpire(superseded: Transaction): boolean {
-    const idleMs = this.#now - superseded.lastUpdateMs;
-    if (idleMs >= Math.max(idleMsMin, this.#config.transactionMaxTimeoutMs)) return true;
     if (this.#hasExpired(superseded)) return true;
+    const idleMs = this.#now - superseded.lastUpdateMs;
+    const isIdle = idleMs >= Math.max(idleMsMin, this.#config.transactionMaxTimeoutMs);
+    const series = this.#series.get(seriesOf(superseded)!);
     const count = countOf(superseded);
-    const newest = count >= 0 ? this.#newest.get(seriesOf(superseded)!)?.at(-1) : undefined;
-    return newest !== undefined && countOf(newest) - count >= countsBehindMin;
+    if (Number.isNaN(count)) return isIdle && (series?.size ?? 0) >= this.#leakSizeMin;
+    if (isIdle) return true;
+    if (series === undefined || superseded.producerEpoch > usedOnceEpochMax) return false;
+    return countOf(series.newest.at(-1)!) - count >= countsBehindMin;
   }
 
   /** The regular sweep would remove it, but that may be an hour away. */
