@@ -151,3 +151,14 @@ test('a small job does not overtake a large one, and a job above the limit runs 
   queue.release(1);
   assert.deepEqual(started, [6, 8, 1, 20]);
 });
+
+test('a burst at the port of the registry leaves descriptors for the log', () => {
+  const { openFiles, descriptors, table } = createBudgets(
+    budgetTable({ ...tableOf(4096).limits, openFiles: 65_536 }),
+  );
+  openFiles.withheld = table.files.registry;
+  openFiles.segments = () => table.files.segments;
+  openFiles.onCount(60 + table.files.segments);
+  const { segments, registry, admin, log } = table.files;
+  assert.ok(descriptors.limit + 60 + segments + registry + admin + log <= 65_536);
+});

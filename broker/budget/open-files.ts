@@ -11,6 +11,8 @@ export class OpenFiles {
   readonly ofClients: Budget = new Budget(() => Math.max(this.#ownShare, this.#left()));
   /** The files that the cache of segments has open. */
   segments: () => number = () => 0;
+  /** Descriptors that are never lent, because the clients of another port can take them all between two counts. */
+  withheld = 0;
   readonly margin: number;
   readonly #ownShare: number;
   readonly #limit: number;
@@ -36,6 +38,7 @@ export class OpenFiles {
   }
 
   #left(): number {
-    return this.#limit - this.margin - this.#others - Math.max(this.#segmentsMin, this.segments());
+    const segments = Math.max(this.#segmentsMin, this.segments());
+    return this.#limit - this.margin - this.withheld - this.#others - segments;
   }
 }

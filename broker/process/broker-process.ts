@@ -98,6 +98,7 @@ export class BrokerProcess {
     this.#registry = await openRegistryPort(loaded, logger);
     const registry = this.#registry && { host: loaded.registry!.host, port: this.#registry.port };
     const ports = portsFor(logger);
+    if (registry) ports.budgets.openFiles.withheld = ports.budgets.table.files.registry;
     const limits = new LimitWatch(ports.budgets, logger);
     this.#limits = limits;
     if (loaded.config.caudalRemoteUrl !== '') this.#bucket = openBucket(bucketSettingsOf(loaded.config));

@@ -1,5 +1,5 @@
 // Follows the memory limit of a running broker, which Kubernetes and systemd can change, and counts its open files.
-// The budgets follow the limit at once. Only a restart changes the size of the heap.
+// The budgets follow the limit. Only a restart changes the size of the heap.
 
 import { readdirSync, statSync } from 'node:fs';
 import { totalmem } from 'node:os';
@@ -14,13 +14,15 @@ import { memoryBytesForHeap, memoryBytesWithin, memoryLimitVariable } from './pr
 
 /** A list of more descriptors would stop the event loop for too long. */
 const listedFilesMax = 8_192;
+/** Tools lower `memory.high` for a moment to drop the page cache. That must not evict producers. */
+const lowerLimitWaitMs = 5_000;
 
 const mibOf = (bytes: number): number => Math.floor(bytes / 2 ** 20);
 
 export class LimitWatch {
   readonly #budgets: Budgets;
   readonly #logger: Logger;
-  readonly #cgroup = new CgroupMemory();
+  #cgroup: CgroupMemory | undefined;
   readonly #pressure = new MemoryPressure({
     ...heapRemedies,
     limitBytes: () => this.#budgets.table.limits.memoryBytes,
@@ -32,6 +34,7 @@ export class LimitWatch {
   #folder: string | undefined;
   #timer: NodeJS.Timeout;
   #heapProblem = '';
+  #lowerSinceMs: number | undefined;
 
   constructor(budgets: Budgets, logger: Logger) {
     this.#budgets = budgets;
@@ -55,10 +58,11 @@ export class LimitWatch {
   check(): void {
     clearTimeout(this.#timer);
     let waitMs = relaxedCheckMs;
+    // The count comes first: it takes lent descriptors back when none is left to read a file.
     try {
+      this.#countOpenFiles();
       this.#followMemory();
       if (this.#budgets.table.limits.memoryBytes < totalmem()) waitMs = this.#pressure.check();
-      this.#countOpenFiles();
     } catch (error) {
       // The process may have no free descriptor. The last values stay.
       if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
@@ -67,10 +71,16 @@ export class LimitWatch {
   }
 
   #followMemory(): void {
+    this.#cgroup ??= new CgroupMemory();
     const { bytes, folder } = this.#cgroup.limit();
     const memoryBytes = memoryBytesWithin(bytes);
-    this.#folder = bytes === memoryBytes ? folder : undefined;
     const { limits } = this.#budgets.table;
+    if (memoryBytes < limits.memoryBytes) {
+      this.#lowerSinceMs ??= performance.now();
+      if (performance.now() - this.#lowerSinceMs < lowerLimitWaitMs) return;
+    }
+    this.#lowerSinceMs = undefined;
+    this.#folder = bytes === memoryBytes ? folder : undefined;
     if (memoryBytes === limits.memoryBytes) return;
     this.#budgets.resize(budgetTable({ ...limits, memoryBytes }));
     this.#logger.info('the memory limit has changed, and the budgets follow it', {
@@ -104,6 +114,16 @@ export class LimitWatch {
     const size = statSync(folder, { throwIfNoEntry: false })?.size;
     const mayList = this.#budgets.table.limits.openFiles <= listedFilesMax;
     if (size === undefined || (size === 0 && !mayList)) return;
-    this.#budgets.openFiles.onCount(size || readdirSync(folder).length);
+    this.#budgets.openFiles.onCount(size || (listedCount(folder) ?? this.#budgets.table.limits.openFiles));
+  }
+}
+
+/** Returns undefined if the process has no free descriptor for the list. */
+function listedCount(folder: string): number | undefined {
+  try {
+    return readdirSync(folder).length;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EMFILE') return undefined;
+    throw error;
   }
 }

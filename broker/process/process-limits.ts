@@ -39,10 +39,19 @@ export const memoryBytesForHeap = (): number => givenMemoryBytes() ?? memoryByte
 export const memoryBytesWithin = (cgroupBytes: number): number =>
   Math.min(cgroupBytes, givenMemoryBytes() ?? Infinity, memoryBytesOfNode());
 
+/** After a failed read, the limit that Node sees counts until a later read succeeds. */
+function cgroupBytesAtStart(): number {
+  try {
+    return new CgroupMemory().limit().bytes;
+  } catch {
+    return Infinity;
+  }
+}
+
 /** Throws ConfigError. */
 export function processLimits(): ProcessLimits {
   return {
-    memoryBytes: memoryBytesWithin(new CgroupMemory().limit().bytes),
+    memoryBytes: memoryBytesWithin(cgroupBytesAtStart()),
     heapBytes: getHeapStatistics().heap_size_limit,
     openFiles: openFilesLimit(),
   };
