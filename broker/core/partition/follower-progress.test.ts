@@ -11,7 +11,8 @@ const lagMaxMs = 30_000;
 function lagsAt(offsetAt: (ms: number) => number): number | undefined {
   const follower = new FollowerProgress(2 as BrokerId, 0 as MonotonicMs);
   for (let ms = 100; ms < 300_000; ms += 100) {
-    const [now, logEndOffset] = [ms as MonotonicMs, ms as Offset];
+    const now = ms as MonotonicMs;
+    const logEndOffset = ms as Offset;
     const fetchOffset = Math.max(0, offsetAt(ms)) as Offset;
     follower.onFetch({ fetchOffset, logStartOffset: 0, brokerEpoch: 1, logEndOffset, now });
     if (follower.isLagging(logEndOffset, now, lagMaxMs)) return ms;

@@ -34,7 +34,9 @@ function slowDisk() {
 
 test('a large writer waits in its socket, and small writes and fetches pass it', async () => {
   const { connect, endRound, order } = slowDisk();
-  const [first, second, small] = [await connect('large'), await connect('large'), await connect('small')];
+  const first = await connect('large');
+  const second = await connect('large');
+  const small = await connect('small');
   const reader = await connect('reader');
   first.send(200_000);
   second.send(200_000);

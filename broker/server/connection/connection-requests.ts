@@ -8,14 +8,27 @@ import { apiKey } from '../../../common/protocol/api-keys.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import { type ClientTracker, precedesLogin } from '../clients/client-tracker.ts';
 import { LargeFrameError } from '../dispatch.ts';
+import type { BudgetedConnection } from '../entry/client-connections.ts';
+import type { ConnectionThrottle } from '../quota/connection-throttle.ts';
+import type { ConnectionInfo } from '../request-context.ts';
 import { type AnyCost, isWrite, memoryOfRequest } from '../route-cost.ts';
-import type { Connection } from './connection.ts';
+import type { ConnectionMemory } from './connection-memory.ts';
 import type { ConnectionServices } from './connection-services.ts';
 import type { InFlightRequest } from './in-flight-request.ts';
 import { LargeFrame } from './large-frame.ts';
 import type { RequestPipeline } from './request-pipeline.ts';
 import { endSpan, startSpan } from './request-span.ts';
 import { ResponseSender } from './response-sender.ts';
+import type { SaslSession } from './sasl-session.ts';
+
+type RunningConnection = ConnectionInfo &
+  BudgetedConnection & {
+    readonly memory: ConnectionMemory;
+    readonly sasl: SaslSession | undefined;
+    readonly throttle: ConnectionThrottle | undefined;
+    /** Offers the waiting frames again. */
+    proceed(): void;
+  };
 
 interface RequestParts {
   readonly stream: Stream;
@@ -36,7 +49,7 @@ export class ConnectionRequests {
   readonly sender: ResponseSender;
   /** True once a request other than ApiVersions has started. */
   isUsed = false;
-  readonly #connection: Connection;
+  readonly #connection: RunningConnection;
   readonly #parts: RequestParts;
   readonly #services: ConnectionServices;
   readonly #pipeline: RequestPipeline;
@@ -47,7 +60,7 @@ export class ConnectionRequests {
   #isNamed = false;
   #isClosed = false;
 
-  constructor(connection: Connection, parts: RequestParts) {
+  constructor(connection: RunningConnection, parts: RequestParts) {
     const { stream, services } = parts;
     this.#connection = connection;
     this.#parts = parts;

@@ -328,7 +328,8 @@ export class SimDisk implements Disk, FileDevice {
     else {
       const delayMs = latencyMs?.(kind, bytes) ?? 0;
       await sleep(timers, delayMs);
-      if (kind !== 'read' && device?.isSick === true) await device.flush(timers, kind === 'write-durable' ? bytes : 0);
+      if (kind !== 'read' && device?.isSick === true)
+        await device.flush(timers, kind === 'write-durable' ? bytes : 0);
     }
     if (this.#dead) await never();
   }

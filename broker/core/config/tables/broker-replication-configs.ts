@@ -55,7 +55,8 @@ export const brokerReplicationConfigDefinitions = [
     valid: { min: 0 },
     importance: 'medium',
     scope: 'read-only',
-    documentation: 'Maximum size of a fetch response to a follower. A follower asks for less if its disk is slow or its memory is small, and for at most 6 MiB.',
+    documentation:
+      'Maximum size of a fetch response to a follower. A follower asks for less if its disk is slow or its memory is small, and for at most 6 MiB.',
   },
   {
     name: 'replica.fetch.wait.max.ms',
