@@ -32,6 +32,7 @@ export interface Limits {
   readonly memoryMiB: number;
   readonly openFiles?: number;
   readonly settings?: Readonly<Record<string, string>>;
+  readonly environment?: Readonly<Record<string, string>>;
 }
 
 export interface LimitedBroker {
@@ -97,12 +98,14 @@ export class LimitedCluster {
   async #addBroker(
     id: number,
     controllers: readonly string[],
-    { memoryMiB, openFiles, settings = {} }: Limits,
+    { memoryMiB, openFiles, settings = {}, environment = {} }: Limits,
   ): Promise<void> {
     const memory = this.#started.use(new MemoryLimit(memoryMiB * 2 ** 20));
     const within = [
       ...memory.within,
       ...(openFiles === undefined ? [] : ['prlimit', `--nofile=${openFiles}`]),
+      'env',
+      ...Object.entries(environment).map(([name, value]) => `${name}=${value}`),
     ];
     const tls = await reservePort();
     const login = await reservePort();
@@ -142,13 +145,17 @@ export class LimitedCluster {
     return untilReplicated(this.brokers.map(({ peer }) => peer));
   }
 
-  /** No broker has died, and the bystanders have lost nothing. It ends their work. */
-  async assertUnharmed(): Promise<void> {
+  assertNoKills(): void {
     assert.deepEqual(
       this.brokers.map(({ memory }) => memory.kills),
       [0, 0, 0],
       'kills at the memory limit',
     );
+  }
+
+  /** No broker has died, and the bystanders have lost nothing. It ends their work. */
+  async assertUnharmed(): Promise<void> {
+    this.assertNoKills();
     await this.untilReplicated();
     const { acknowledged, ...faults } = await this.bystander.audit();
     assert.ok(acknowledged > 0);
