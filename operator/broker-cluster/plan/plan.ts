@@ -11,6 +11,7 @@
  * 6. Brokers leave if there are too many (scale-plan.ts).
  * 7. Objects that are no longer needed are deleted.
  */
+import { parseRfc3339 } from '../../runtime/rfc3339.ts';
 import type { KubeObject, ResourceType } from '../../runtime/kubernetes.ts';
 import {
   type BrokerCluster,
@@ -123,6 +124,20 @@ function statefulSetSteps(wanted: StatefulSet, live: StatefulSet | undefined, ne
   if (live.metadata.deletionTimestamp !== undefined) return [];
   if (!needsApply(live, wanted)) return [];
   return [mustBeRecreated(live, wanted) ? { do: 'release', statefulSet: live } : apply];
+}
+
+/** A StatefulSet that has not adopted its pod in this time never will. */
+const adoptionMsMax = 300_000;
+
+/**
+ * True while a new StatefulSet has not adopted its pod. It must not be released then. Kubernetes could finish the adoption after the
+ * release, and would delete the pod as a dependent of a deleted owner.
+ */
+function awaitsAdoption({ metadata }: StatefulSet, { brokers, now }: ClusterFacts): boolean {
+  const pod = brokers.find((broker) => broker.pod.metadata.name === `${metadata.name}-0`)?.pod;
+  if (pod === undefined || (pod.metadata.ownerReferences ?? []).some(({ uid }) => uid === metadata.uid))
+    return false;
+  return now - (parseRfc3339(metadata.creationTimestamp ?? '') ?? 0) < adoptionMsMax;
 }
 
 function presentObject({ type, object }: { type: ResourceType; object: KubeObject }, facts: ClusterFacts) {
@@ -360,7 +375,7 @@ function brokersPlan(
     ...claimIdSteps(cluster, facts),
     ...usedAnnotationSteps(cluster, facts),
     ...allVolumeChanges(cluster, facts).map((change): Step => ({ do: 'change-volume', change })),
-    ...setSteps,
+    ...setSteps.filter((step) => step.do !== 'release' || !awaitsAdoption(step.statefulSet, facts)),
     ...(isUpToDate ? allMistakenClaims(cluster, facts) : []).map(
       (object): Step => ({ do: 'delete', type: volumeClaims, object }),
     ),

@@ -209,6 +209,24 @@ test('a volume grows through its claim; the StatefulSet is recreated and keeps i
   await fixture.assertSteady();
 });
 
+test('a new StatefulSet is replaced only after it has adopted its pod', async () => {
+  const fixture = await started();
+  const setUid = (): string | undefined => fixture.kubernetes.all<StatefulSet>(statefulSets)[0]?.metadata.uid;
+  const resize = async (size: string): Promise<void> => {
+    fixture.edit((spec) => ({ storage: { ...spec.storage, size } }));
+    // The controllers of Kubernetes are behind, and take no step.
+    await fixture.driver.elapse(12_000);
+  };
+  await resize('20Gi');
+  const second = setUid();
+  assert.ok(second !== undefined && fixture.pod.metadata.ownerReferences === undefined);
+  await resize('30Gi');
+  assert.equal(setUid(), second);
+  await fixture.settle();
+  assert.notEqual(setUid(), second);
+  assert.equal(fixture.pod.metadata.ownerReferences?.[0]?.uid, setUid());
+});
+
 test('StorageMatches reports a volume that is larger than asked or cannot grow; other changes are still applied', async () => {
   const fixture = await started({ storage: { size: '20Gi', migrate: false, deletionPolicy: 'Retain' } });
   fixture.edit((spec) => ({ storage: { ...spec.storage, size: '10Gi' }, config: { 'num.partitions': 2 } }));

@@ -154,7 +154,7 @@ export function describeVolumes(shared: StoryPlatform): void {
       assert.ok((await load.verify()) > 0);
       assert.equal(await new OutsideClient(bootstrap).recordsOf('bulk'), records);
       const { metadata, spec, status } = await kube.get<Pod>(pod);
-      assert.equal(metadata.uid, first.metadata.uid);
+      assert.equal(metadata.uid, first.metadata.uid, await kube.kubectl(['get', 'events']));
       assert.equal(status?.containerStatuses?.[0]?.restartCount, 0);
       assert.deepEqual(spec?.containers[0]?.resources?.limits, { memory: '512Mi' });
     });
