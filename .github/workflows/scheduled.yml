@@ -28,7 +28,8 @@ jobs:
           - test/kubernetes
     uses: ./.github/workflows/on-debian.yml
     with:
-      command: .ci/install && make programs long SUITES='${{ matrix.suites }}' SEED=${{ github.run_number }}000000 REQUIRE_ALL_CLIENTS=1
+      # Only a long form boots a guest. It downloads its kernel itself.
+      command: .ci/install && apt-get update -qq && apt-get install -y -qq --no-install-recommends qemu-system-x86 && make programs long SUITES='${{ matrix.suites }}' SEED=${{ github.run_number }}000000 REQUIRE_ALL_CLIENTS=1
       minutes: 360
 
   explore:

@@ -15,6 +15,7 @@ const signs = {
   iproute2: 'ip',
   iptables: 'iptables',
   openssl: 'openssl',
+  'qemu-system-x86': 'qemu-system-x86_64',
   runc: 'runc',
   xfsprogs: 'xfs_io',
   zsh: 'zsh',
