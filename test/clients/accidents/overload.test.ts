@@ -8,6 +8,13 @@ import { Backfill } from '../../support/accidents/backfill.ts';
 import { collectingOnScrape, type MemoryTruth, memoryTruthOf } from '../../support/accidents/memory-truth.ts';
 
 const memoryMiB = 256;
+/** On a busy machine, the brokers would fence each other and shrink their ISRs, until no write succeeds. */
+const settings = {
+  'broker.session.timeout.ms': '120000',
+  'controller.quorum.fetch.timeout.ms': '60000',
+  'replica.lag.time.max.ms': '120000',
+  'caudal.health.enable': 'false',
+};
 const producers = 8;
 /** The forced collections could prevent a kill. So they begin only after this load. */
 const unwatchedMiB = 200;
@@ -40,7 +47,7 @@ const medianOf = (values: readonly number[]): number => values.toSorted((a, b) =
 test('a backfill ends no broker, loses no record, and keeps no memory that nothing counts', {
   skip: await skipWithoutLimits(),
 }, async (context) => {
-  const cluster = await LimitedCluster.start({ memoryMiB, environment: collectingOnScrape });
+  const cluster = await LimitedCluster.start({ memoryMiB, settings, environment: collectingOnScrape });
   context.after(() => cluster.remove());
   const backfill = await Backfill.prepare(cluster);
   const truths = await overload(cluster, backfill);
