@@ -100,7 +100,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a damaged batch gets a new checksum',
     file: 'broker/features/folds/lane-batches.ts',
-    find: '|| batchCrc(copy, 0) !== crc32c(copy, crcStart, copy.length)',
+    find: '|| batchCrc(batch, 0) !== crc32c(batch, crcStart, batch.length)',
     replace: '',
     expects: /a damaged batch is rejected/,
     words: ['damagedBatch'],
