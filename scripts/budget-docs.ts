@@ -22,7 +22,7 @@ const meanings: Readonly<Record<Exclude<BudgetKind, 'descriptors'>, readonly [st
   fetchSessions: ['Fetch sessions', 'Consumers fetch without a session'],
   producers: [
     'Idempotent producers, with 105 to 265 bytes for each replica that they have written to',
-    'Idle ones expire early. New producers wait, get NOT_ENOUGH_REPLICAS, and fail when their retries end: Sarama within 15 s, KafkaJS within a minute, Java after 2 minutes',
+    'Idle ones expire early. New producers wait, get NOT_ENOUGH_REPLICAS, and fail when their retries end',
   ],
   transactions: [
     'Transactional ids',

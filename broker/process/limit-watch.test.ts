@@ -41,7 +41,8 @@ test('a cgroup that cannot be read stops no start', (context) => {
 
 test('a lower limit counts only when it lasts, and a higher one at once', (context) => {
   const { budgets, watch } = watched(context);
-  let [nowMs, bytes] = [0, 0];
+  let nowMs = 0;
+  let bytes = 0;
   context.mock.method(performance, 'now', () => nowMs);
   context.mock.method(CgroupMemory.prototype, 'limit', () => ({ bytes }));
   const followedMiB = [1, 1, 400, 300, 300, 300, 1, 400].map((limitMiB) => {

@@ -219,7 +219,7 @@ test('a new StatefulSet is replaced only after it has adopted its pod', async ()
   };
   await resize('20Gi');
   const second = setUid();
-  assert.ok(second !== undefined && fixture.pod.metadata.ownerReferences === undefined);
+  assert.deepEqual([typeof second, fixture.pod.metadata.ownerReferences], ['string', undefined]);
   await resize('30Gi');
   assert.equal(setUid(), second);
   await fixture.settle();
