@@ -16,7 +16,7 @@ export type RouteCost<Request> =
   | { readonly kind: 'commit' }
   /**
    * Like `plain`, but the response grows with the stored state (`listing-queue.ts`). The subject is a group, for example. It is undefined
-   * for a request with a small response. The handler may start later, so it must not read byte fields of the request.
+   * for a request with a small response. The handler may start later.
    */
   | { readonly kind: 'listing'; subjectOf(request: Request): string | undefined };
 

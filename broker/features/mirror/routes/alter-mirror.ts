@@ -20,7 +20,6 @@ export const alterMirrorRoute = (mirrorRequests: MirrorRequestsLoader): AnyRoute
   route(alterMirrorApi, {
     guard: alterMirrorGuard,
     quota: { kind: 'request' },
-    // Only a request that brings records for a log counts as a write.
     cost: { kind: 'plain' },
     handle: async (request, { access }) => {
       // A failback also deletes the ACLs that were revoked in the source cluster, but only for a caller who may delete ACLs.

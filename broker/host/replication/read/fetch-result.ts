@@ -20,7 +20,8 @@ export interface FetchResult {
   readonly aborted: readonly AbortedTxn[];
 }
 
-export function failedResult(fault: FetchFault): FetchResult {
+/** It has no fault if the partition was refused before its read. */
+export function failedResult(fault?: FetchFault): FetchResult {
   return {
     fault,
     highWatermark: -1,

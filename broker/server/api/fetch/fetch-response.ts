@@ -2,9 +2,9 @@
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { BrokerId } from '../../../../common/base/brand.ts';
-import type { FetchResult } from '../../../host/replication/read/fetch-result.ts';
+import { failedResult, type FetchResult } from '../../../host/replication/read/fetch-result.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
-import { nothingRead, recordCountOf } from '../../../log/read/log-reader.ts';
+import { recordCountOf } from '../../../log/read/log-reader.ts';
 import { type SendPath, sendPathOf } from '../../../log/read/read-result.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -62,18 +62,7 @@ const partitionsAtOnce = 2_000;
 
 const currentLeaderVersion = 16;
 
-export const failedOutcome = (code: ErrorCode): Outcome => ({
-  code,
-  result: {
-    fault: undefined,
-    highWatermark: -1,
-    lastStableOffset: -1,
-    logStartOffset: -1,
-    divergingEpoch: undefined,
-    read: nothingRead,
-    aborted: [],
-  },
-});
+export const failedOutcome = (code: ErrorCode): Outcome => ({ code, result: failedResult() });
 
 export function respond(
   { observer, replicas, sessions }: FetchResponseDependencies,
