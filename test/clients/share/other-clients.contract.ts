@@ -2,12 +2,17 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import {
+  findCoordinatorApi,
+  findCoordinatorRequest,
+} from '../../../common/protocol/generated/find-coordinator.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, run } from '../../support/process.ts';
 import { buildGoTests } from '../../support/programs/go.ts';
 import { OfficialTools, type ToolName } from '../../support/programs/official-tools.ts';
 import { pythonInterpreter } from '../../support/programs/python.ts';
 import { skipWithout } from '../../support/toolchain.ts';
+import { WireClient } from '../../support/wire/client.ts';
 import type { Fixture } from './fixture.ts';
 
 const skipGo = await skipWithout('go');
@@ -18,6 +23,26 @@ const franzTests = [
   'TestShareGroupETL',
   'TestShareGroupOffsetsAdmin',
 ];
+
+/**
+ * The first request for a group creates the topic of the coordinators. Until its leaders have loaded it, they return retriable errors, as
+ * those of Kafka do. The test of AlterShareGroupOffsets in franz-go sends that request only once.
+ */
+async function untilCoordinatorsAreLoaded({ cluster }: Fixture): Promise<void> {
+  const clients = new Map<number, WireClient>();
+  for (const [id, { bootstrap }] of cluster.brokers) clients.set(id, await WireClient.connect(bootstrap));
+  const first = clients.get(1)!;
+  // One group for each of the three partitions.
+  for (const groupId of ['a', 'b', 'c']) {
+    const request = findCoordinatorRequest({ coordinatorKeys: [groupId] });
+    const { nodeId } = await first.repeat(
+      async () => (await first.request(findCoordinatorApi, 4, request)).coordinators[0]!,
+      ({ errorCode }) => errorCode !== 0,
+    );
+    await clients.get(nodeId)!.untilCoordinated(groupId);
+  }
+  for (const client of clients.values()) await client.close();
+}
 
 export function testOtherClients(fixture: () => Fixture): void {
   test('the official tools consume, describe, reset and delete, and read the records of both coordinators', async (context) => {
@@ -91,6 +116,7 @@ export function testOtherClients(fixture: () => Fixture): void {
     const { cluster, ids } = fixture();
     const module = join(import.meta.dirname, '../cluster/franz-go');
     const program = await buildGoTests('franz-go-tests', module, 'github.com/twmb/franz-go/pkg/kgo');
+    await untilCoordinatorsAreLoaded(fixture());
     const env = {
       KGO_SEEDS: cluster.bootstrap,
       KGO_TEST_RF: `${ids.length}`,
