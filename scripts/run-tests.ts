@@ -113,6 +113,7 @@ await withFillers(jobsOf(files, isLongForm), thisMachine(), runJob);
 for (const [job, first] of toRepeat) await repeat(job, first);
 
 say('');
+for (const failure of failures) say(`failed: ${titled(failure)}`);
 // A file outside of the project has no cost.
 if (isAsInCi && !files.some((file) => isAbsolute(file))) storeCosts(costs);
 const totals = addToTotals(process.env['TEST_TOTALS'], {
@@ -132,7 +133,8 @@ say(
   `the seed of the property tests was ${propertySeed()}, that of the tests without fixed seeds ${freshSeed()}`,
 );
 for (const line of repeats) say(line);
-for (const failure of failures) say(`failed: ${titled(failure)}`);
+// A reader of CI may see only the last lines, so each failed file has just one of them.
+for (const [file, own] of Map.groupBy(failures, ({ file }) => file)) say(`${own.length} failed in ${file}`);
 say(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped`);
 const hasSkips = process.env['NO_SKIPS'] === '1' && counts.skipped > 0;
 process.exit(failures.length > 0 || hasSkips || counts.passed === 0 ? 1 : 0);

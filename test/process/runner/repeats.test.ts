@@ -66,7 +66,7 @@ test('one lost record, on the first attempt only, fails the run', async (t) => {
   });
   assert.deepEqual({ code, repeated }, { code: 1, repeated: [] }, output);
   assert.match(output, /^failed: .*lost\.test\.mjs: all records are there$/m);
-  assert.match(output, /^1 passed, 1 failed, 0 skipped$/m);
+  assert.match(output, /^1 failed in .*lost\.test\.mjs\n1 passed, 1 failed, 0 skipped$/m);
 });
 
 test('a wait for acknowledged records that times out on an overloaded machine ends the run', async (t) => {
