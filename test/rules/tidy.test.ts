@@ -13,6 +13,7 @@ import {
   misplacedTests,
   testCodeForUsers,
 } from './tidy/folders.ts';
+import { awaitsAfterFirstTest } from './tidy/hooks.ts';
 import { type Layer, layers, layerViolations, featureUses } from './tidy/layers.ts';
 import { unaskedNodeInternals } from './tidy/node-internals.ts';
 import { isOutsideLayers, isTypeScript, type SourceFile, trackedFiles } from '../support/repository.ts';
@@ -228,6 +229,15 @@ test('`rejects` and `throws` name their error', () => {
   finds('assert.throws(f, Error);', 'assert.throws(f, KafkaError);');
   finds('assert.throws(f, () => true);', 'assert.throws(f, (error) => error === mine);');
   assertClean(acceptsAnyError);
+});
+
+test('a file with an `after` hook awaits nothing at its top level once it has declared a test', () => {
+  const finds = (bad: string, good: string): void =>
+    assertFinds(awaitsAfterFirstTest, 'a.test.ts', `after(f);\n${bad}`, `after(f);\n${good}`);
+  finds("test('a', f);\ntest('b', { skip: await g() }, f);", "test('a', { skip: await g() }, f);");
+  finds("test('a', f);\nawait g();", "test('a', f);\ntest('b', async () => await g());");
+  finds('for (const a of b) describe(a, { skip: await g() }, f);', 'for (const a of await g()) it(a, f);');
+  assertClean(awaitsAfterFirstTest);
 });
 
 test('no test waits for a single output event, which may have passed already', () => {

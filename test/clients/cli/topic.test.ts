@@ -18,6 +18,7 @@ import {
   succeeds,
 } from '../../support/package/caudal-command.ts';
 
+const skipJava = await skipWithout('java');
 let peer: Peer;
 let caudal: Caudal;
 
@@ -168,7 +169,7 @@ test('cluster watch prints the status again and again, until Ctrl-C', async () =
   assert.equal(watch.stderr, '');
 });
 
-test('describe prints the same as kafka-topics', { skip: await skipWithout('java') }, async () => {
+test('describe prints the same as kafka-topics', { skip: skipJava }, async () => {
   await done('topic', 'create', 'same', 'plain', '-p', '3');
   await done('topic', 'alter', 'same', '-c', 'retention.ms=1000', '-c', 'cleanup.policy=compact');
   const tools = await OfficialTools.start();

@@ -23,6 +23,7 @@ import { type ClientSecurity, javaProperties } from './client-security.ts';
 import type { ClientKind } from './clients.ts';
 import { clientsWithSkips, skipWithoutJava, topicName } from './fixture.ts';
 
+const skipJava = await skipWithoutJava();
 const folder = await temporaryFolder('security');
 const authority = Authority.create(folder);
 // As during the replacement of an authority: the listener for mutual TLS first trusts another one with the same name.
@@ -140,7 +141,7 @@ for (const [at, { kind, skip }] of (await clientsWithSkips()).entries()) {
 }
 
 test('the official tools manage SCRAM users and log in with --command-config', {
-  skip: await skipWithoutJava(),
+  skip: skipJava,
 }, async (context) => {
   const tools = await OfficialTools.start();
   context.after(() => tools.close());

@@ -52,6 +52,25 @@ async function typeOf(groupId: string): Promise<string | undefined> {
   return groups.find((one) => one.groupId === groupId)?.groupType;
 }
 
+const oldKinds = [
+  {
+    name: 'the Java consumer, classic and cooperative',
+    tools: ['java'] as const,
+    start: (place: { bootstrap: string; groupId: string; topic: string }): Promise<Member> =>
+      javaMember(
+        place,
+        'topic',
+        place.topic,
+        'group.protocol=classic',
+        'partition.assignment.strategy=org.apache.kafka.clients.consumer.CooperativeStickyAssignor',
+        'heartbeat.interval.ms=300',
+        'session.timeout.ms=10000',
+      ),
+  },
+  memberKinds.find(({ name }) => name.startsWith('confluent'))!,
+];
+const skips = await Promise.all(oldKinds.map((old) => skipWithout('java', ...old.tools)));
+
 describe('patterns', { skip: await skipWithout('java') }, () => {
   test('a new topic that matches the pattern is assigned without a metadata refresh by the client', async () => {
     await client.createTopic('p-1', { partitions: 2 });
@@ -70,26 +89,8 @@ describe('patterns', { skip: await skipWithout('java') }, () => {
   });
 });
 
-const oldKinds = [
-  {
-    name: 'the Java consumer, classic and cooperative',
-    tools: ['java'] as const,
-    start: (place: { bootstrap: string; groupId: string; topic: string }): Promise<Member> =>
-      javaMember(
-        place,
-        'topic',
-        place.topic,
-        'group.protocol=classic',
-        'partition.assignment.strategy=org.apache.kafka.clients.consumer.CooperativeStickyAssignor',
-        'heartbeat.interval.ms=300',
-        'session.timeout.ms=10000',
-      ),
-  },
-  memberKinds.find(({ name }) => name.startsWith('confluent'))!,
-];
-
 for (const [index, old] of oldKinds.entries()) {
-  describe(`both protocols: ${old.name}`, { skip: await skipWithout('java', ...old.tools) }, () => {
+  describe(`both protocols: ${old.name}`, { skip: skips[index] }, () => {
     test('a group is converted to the new protocol and back while its members read', async () => {
       const topic = `both-${index}`;
       await client.createTopic(topic, { partitions: partitions.length });

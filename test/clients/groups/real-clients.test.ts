@@ -101,10 +101,10 @@ async function scenario(kind: MemberKind, name: string): Promise<void> {
 
 /** One client for each protocol. kill.test.ts and the conformance tests have the others too. */
 const kinds = isLongForm ? [...memberKinds, ...consumerKinds] : [memberKinds[0]!, consumerKinds.at(-1)!];
+const skips = await Promise.all(kinds.map((kind) => skipWithout(...kind.tools)));
 
 for (const [index, kind] of kinds.entries()) {
-  const skip = await skipWithout(...kind.tools);
-  describe(kind.name, { skip }, () => {
+  describe(kind.name, { skip: skips[index] }, () => {
     test('members share partitions, and continue at the committed offsets after leaves and restarts', () =>
       scenario(kind, String(index)));
   });

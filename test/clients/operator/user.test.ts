@@ -35,6 +35,7 @@ import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { clusterKey, startUserBroker, type UserBroker } from './user-broker.ts';
 import { keyFor, UserFixture } from './user-fixture.ts';
 
+const skipJava = await skipWithout('java');
 let guarded: UserBroker;
 let open: UserBroker;
 
@@ -253,7 +254,7 @@ test('a certificate is renewed after two thirds of its life, and the old one sta
 });
 
 test('the Java client works with the client.properties of both types, also with an odd password', {
-  skip: await skipWithout('java'),
+  skip: skipJava,
 }, async (context) => {
   const fixture = new UserFixture(context, guarded);
   const tools = await OfficialTools.start();

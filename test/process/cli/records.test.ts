@@ -16,6 +16,7 @@ import {
   succeeds,
 } from '../../support/package/caudal-command.ts';
 
+const skipKcat = await skipWithout('kcat');
 let peer: Peer;
 let caudal: Caudal;
 let topics = 0;
@@ -48,7 +49,7 @@ const lines = Buffer.from(
 );
 
 for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
-  test(`reads lines back unchanged with ${codec}`, { skip: await skipWithout('kcat') }, async () => {
+  test(`reads lines back unchanged with ${codec}`, { skip: skipKcat }, async () => {
     const topic = await newTopic();
     const input = Buffer.concat([lines, Buffer.from('\n')]);
     const counts = await done(['produce', topic, '-z', codec, '-o', 'json'], { input });

@@ -13,6 +13,7 @@ import { TlsContexts } from '../../../common/os/tls/contexts.ts';
 import { loadIdentity, loadTrusted, readStoreBytes } from '../../../common/os/tls/stores.ts';
 import { subjectName } from '../../../common/os/tls/subject-name.ts';
 
+const skipJava = await skipWithout('java');
 const folder = await temporaryFolder('stores');
 after(() => removeFolder(folder));
 const root = Authority.create(folder, 'root');
@@ -63,7 +64,7 @@ test('a PKCS12 keystore may have a password with any characters, or an empty one
 });
 
 test('a JKS keystore has a password of its own for the key; as a truststore it does not trust the chain of that key', {
-  skip: await skipWithout('java'),
+  skip: skipJava,
 }, () => {
   const source = own.pkcs12File('-certfile', authorities, '-name', 'own');
   const file = join(folder, 'keystore.jks');
