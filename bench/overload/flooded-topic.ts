@@ -64,9 +64,9 @@ export class FloodedTopic {
     return (records * recordBytes) / 1000 / (performance.now() - fromMs);
   }
 
-  /** Waits until the brokers have worked off what a load has left in their sockets, but at most two minutes. */
+  /** Waits until the brokers have worked off what a load has left in their sockets, but at most six minutes. */
   async untilQuiet(): Promise<void> {
-    const deadline = performance.now() + patienceMs;
+    const deadline = performance.now() + 3 * patienceMs;
     while ((await this.rateDuring(1, 1)) > 0)
       if (performance.now() > deadline) throw new Error(`${this.name} still grows without a load`);
   }

@@ -16,9 +16,10 @@ const kinds: readonly FloodKind[] = [
   { client: 'franz-go', recordBytes: 1_000, acks: 'all' },
   { client: 'Java', recordBytes: 100_000, acks: '1' },
   { client: 'librdkafka', recordBytes: 100_000, acks: 'all', isSecure: true },
-  { client: 'franz-go', recordBytes: 100_000, acks: '0' },
   { client: 'Java', recordBytes: 1_000, acks: 'all', isSecure: true },
   { client: 'librdkafka', recordBytes: 1_000, acks: '1' },
+  // This one is last, because the followers of Kafka need minutes to copy what its leaders have taken.
+  { client: 'franz-go', recordBytes: 100_000, acks: '0' },
 ];
 const warmUpSeconds = 30;
 const moderateSeconds = 25;
@@ -74,12 +75,12 @@ async function run(side: Side, { share }: Size): Promise<Reading> {
   const figures: Record<string, number> = {};
   const shares: number[] = [];
   for (const [index, kind] of kinds.entries()) {
+    await topic.untilQuiet();
+    await cluster.untilInSync([topic.name], cluster.ids);
     const rates = await ratesOf({ brokers, topic, share }, kind);
     const best = Math.max(...rates);
     figures[`overloadBest${index}`] = best;
     shares.push(...rates.slice(1).map((rate) => (best === 0 ? 0 : (100 * rate) / best)));
-    await topic.untilQuiet();
-    await cluster.untilInSync([topic.name], cluster.ids);
   }
   const { min, median } = spreadOf(shares);
   return {
