@@ -48,3 +48,10 @@ test('a suite that is named runs whole, and has its mutation test only in the lo
   assert.deepEqual(filesOf('./test/sim/raft', true), [mutation, 'test/sim/raft/raft.test.ts']);
   assert.deepEqual([filesOf('raft', false), filesOf(mutation, false)], [[], []]);
 });
+
+test('the simulations of `make test` keep their priority, and those of CI give way', () => {
+  const keeps = (name: string): boolean[] =>
+    jobsOf(filesOf(name, false), false).map(({ keepsPriority }) => keepsPriority === true);
+  assert.deepEqual(new Set(keeps('quick')), new Set([true]));
+  assert.deepEqual(new Set(keeps('rest')), new Set([false]));
+});

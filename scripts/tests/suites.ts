@@ -62,6 +62,8 @@ export interface TestJob extends Job {
   readonly files: readonly string[];
   /** Time, disk and network are simulated, so a failure is a broken guarantee. A mutation test that misses its bug is none. */
   readonly isSimulated: boolean;
+  /** True in a run without heavy jobs, such as `make test`. On a busy machine, a filler of low priority would end long after the others. */
+  readonly keepsPriority?: boolean;
 }
 
 export const isLong = (path: string): boolean => path.endsWith('.long.test.ts');
@@ -110,11 +112,13 @@ export function jobsOf(files: readonly string[], isLongForm: boolean): TestJob[]
     simulation = [],
     own = [],
   } = Object.groupBy(files, (path) => (isLongForm ? 'own' : processOf(path)));
-  return [
+  const jobs = [
     ...inGroups(unit, filesPerProcess.unit),
     ...inGroups(simulation, filesPerProcess.simulation),
     ...own.map((path) => [path]),
   ].map(jobOf);
+  const keepsPriority = jobs.every(({ weight }) => weight === 'light' || weight === 'filler');
+  return jobs.map((job) => ({ ...job, keepsPriority }));
 }
 
 function processOf(path: string): 'unit' | 'simulation' | 'own' {

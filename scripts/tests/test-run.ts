@@ -27,7 +27,7 @@ const lowPriority = here('low-priority.ts');
 const untrackedPromises = here('untracked-promises.ts');
 /** A simulation makes much short-lived garbage. A large young generation saves about a sixth of its CPU time. */
 const largeYoungGeneration = ['--min-semi-space-size=64', '--max-semi-space-size=64'];
-const fillerFlags = ['--import', lowPriority, '--import', untrackedPromises, ...largeYoungGeneration];
+const fillerFlags = ['--import', untrackedPromises, ...largeYoungGeneration];
 const sharedProcess = here('shared-process.ts');
 
 const blocked: Kill = { reason: 'the process was killed: its event loop was blocked' };
@@ -81,13 +81,14 @@ class Watchdog {
 
 /** Runs one file, or several in one process. */
 export async function runTests(
-  { files, weight, isSimulated }: TestJob,
+  { files, weight, isSimulated, keepsPriority = false }: TestJob,
   signal: AbortSignal,
 ): Promise<TestRun> {
   const began = performance.now();
   const isOne = files.length === 1;
   const isFiller = weight === 'filler';
   const limitMs = isFiller ? fillerLimitMs : processLimitMs;
+  const priorityFlags = keepsPriority ? [] : ['--import', lowPriority];
   const stream = run({
     files: isOne ? [...files] : [sharedProcess],
     argv: isOne ? [] : [...files],
@@ -95,7 +96,7 @@ export async function runTests(
     signal,
     // The name does not begin with CAUDAL_, because a broker rejects unknown variables that do.
     env: { ...process.env, TEST_FILE_LIMIT_MS: String(limitMs) },
-    execArgv: ['--import', fileLimit, ...(isFiller ? fillerFlags : [])],
+    execArgv: ['--import', fileLimit, ...(isFiller ? [...priorityFlags, ...fillerFlags] : [])],
   }) as AsyncIterable<TestEvent>;
   const collector = new ResultCollector(files, isSimulated);
   const watchdog = new Watchdog(limitMs);
