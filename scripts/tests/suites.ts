@@ -54,7 +54,7 @@ export const weights: readonly (readonly [Weight, readonly string[]])[] = [
 ];
 
 /** A short test spends most of its time on loading modules. So this many unit tests, or simulations, share a process. */
-const filesPerProcess = { unit: 80, simulation: 40 };
+const filesPerProcess = { unit: 80, simulation: 80 };
 /** A simulation with such a line changes a module for all tests of its process. So it gets a process of its own. */
 const changesProcess = /^(?:before|after|beforeEach|afterEach|mock\.\w+)\(/m;
 

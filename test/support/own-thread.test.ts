@@ -25,3 +25,16 @@ test('an error that nobody awaits is a violation, and names its input', async ()
     cause: new Error('lost'),
   });
 });
+
+test('later calls use the same thread, unless a call has failed or waits for nothing', async () => {
+  const source = `let calls = 0;
+    export const run = (kind) =>
+      kind === 'fail' ? Promise.reject(new Error('failed')) : kind === 'hang' ? new Promise(() => {}) : ++calls;`;
+  const run = (_kind: string): Promise<number> => Promise.resolve(0);
+  const call = (kind: string): Promise<number[]> =>
+    mapInOwnThread(`data:text/javascript,${encodeURIComponent(source)}`, run, [kind]);
+  assert.deepEqual([await call('count'), await call('count')], [[1], [2]]);
+  await assert.rejects(call('fail'), { message: 'failed' });
+  assert.deepEqual(await call('count'), [1]);
+  await assert.rejects(call('hang'), /without results/);
+});

@@ -6,10 +6,13 @@ import { inspect } from 'node:util';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { Violation } from './violation.ts';
 
-interface Job {
-  readonly module: string;
-  readonly calls: readonly { readonly name: string; readonly input: unknown }[];
+interface Call {
+  readonly name: string;
+  readonly input: unknown;
 }
+
+/** By module. Later calls use the same thread, because a new one would load and optimize the code again. An error ends its thread. */
+const idleThreads = new Map<string, Worker>();
 
 /** Calls `work` for one input after the other. `module` is the URL of the file that exports it. Results and errors are copied. */
 export function mapInOwnThread<Input, Result>(
@@ -23,23 +26,36 @@ export function mapInOwnThread<Input, Result>(
   );
 }
 
-/** The same for several functions of one module. They share a thread, because each new one loads and optimizes the code again. */
+/** The same for several functions of one module. */
 export function callInOwnThread<Input, Result>(
   module: string,
   calls: readonly (readonly [work: (input: Input) => Promise<Result>, input: Input])[],
 ): Promise<Result[]> {
-  const job: Job = { module, calls: calls.map(([{ name }, input]) => ({ name, input })) };
+  const thread = idleThreads.get(module) ?? newThread(module);
+  idleThreads.delete(module);
   return new Promise((resolve, reject) => {
-    new Worker(import.meta.filename, { workerData: job })
-      .on('message', resolve)
-      .on('error', reject)
-      .on('exit', (code) => reject(new Error(`the thread ended with code ${code} and without results`)));
+    const onExit = (code: number): void =>
+      reject(new Error(`the thread ended with code ${code} and without results`));
+    const onResults = (results: Result[]): void => {
+      // A late error of the thread is then an uncaught error of this process.
+      thread.off('error', reject).off('exit', onExit).unref();
+      idleThreads.set(module, thread);
+      resolve(results);
+    };
+    thread.once('message', onResults).on('error', reject).on('exit', onExit).ref();
+    thread.postMessage(calls.map(([{ name }, input]): Call => ({ name, input })));
   });
 }
 
-if (import.meta.main) {
-  const { module, calls } = workerData as Job;
-  const exported = (await import(module)) as Record<string, (input: unknown) => unknown>;
+function newThread(module: string): Worker {
+  const thread = new Worker(import.meta.filename, { workerData: module });
+  return thread.on('exit', () => idleThreads.get(module) === thread && idleThreads.delete(module));
+}
+
+async function answer(calls: readonly Call[]): Promise<void> {
+  // The port must not keep the thread alive while the calls wait for something that cannot happen.
+  parentPort!.unref();
+  const exported = (await import(workerData as string)) as Record<string, (input: unknown) => unknown>;
   const results: unknown[] = [];
   // An error in a timer or in a promise that nobody awaits bypasses `work`, so it would not name the seed.
   const onCrash = (cause: unknown): never => {
@@ -52,5 +68,16 @@ if (import.meta.main) {
   } finally {
     process.off('uncaughtException', onCrash);
   }
+  parentPort!.ref();
   parentPort!.postMessage(results);
 }
+
+if (import.meta.main)
+  parentPort!.on('message', (calls: readonly Call[]) => {
+    // The error bypasses the handlers of unhandled rejections, because a simulation may have one that ignores some errors.
+    answer(calls).catch((error: unknown) =>
+      queueMicrotask(() => {
+        throw error;
+      }),
+    );
+  });

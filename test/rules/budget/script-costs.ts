@@ -29,7 +29,7 @@ const sampling = {
 };
 
 /** The simulated ports draw their delays and compute all checksums with these. A real broker has native code for large checksums. */
-const simulationFiles = ['common/base/prng.ts', 'common/base/hash/crc32c.ts'];
+const simulationFiles = ['common/base/prng.ts', 'common/base/hash/crc32c.ts', 'common/os/checksum.ts'];
 
 function placeOf(url: string, functionName: string): string | undefined {
   const path = productPath(url);

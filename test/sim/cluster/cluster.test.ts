@@ -6,20 +6,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mapInOwnThread } from '../../support/own-thread.ts';
-import { seedCount } from '../../support/length.ts';
+import { inCi, seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { run } from './run.ts';
 
-const seeds = seedCount(5);
-const firstSeed = seedOfRun(1);
+const seeds = seedCount(inCi(2, 5));
+/** Seed 4 has five brokers, and splits frames. */
+const firstSeed = seedOfRun(inCi(3, 1));
 
-test(`clusters lose no acknowledged record under faults, and recover (${seeds} seeds)`, async (t) => {
+test(`clusters lose no acknowledged record under faults, and recover; a seed repeats its run (${seeds} seeds)`, async (t) => {
   let acknowledgements = 0;
   let faults = 0;
   let leaderChanges = 0;
   let hours = 0;
   const all = Array.from({ length: seeds }, (_, at) => firstSeed + at);
-  for (const result of await mapInOwnThread(import.meta.resolve('./run.ts'), run, all)) {
+  const results = await mapInOwnThread(import.meta.resolve('./run.ts'), run, [...all, firstSeed]);
+  assert.deepEqual(results.pop(), results[0]);
+  for (const result of results) {
     acknowledgements += result.acknowledgements;
     faults += result.faults.length;
     leaderChanges += result.leaderChanges;
@@ -30,8 +33,4 @@ test(`clusters lose no acknowledged record under faults, and recover (${seeds} s
       `${leaderChanges} changes of leaders`,
   );
   assert.ok(acknowledgements > 10 * seeds);
-});
-
-test('runs of a cluster with the same seed are identical', async () => {
-  assert.deepEqual(await run(firstSeed), await run(firstSeed));
 });

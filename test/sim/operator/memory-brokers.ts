@@ -109,6 +109,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   /** Decides whether brokers and a client trust each other. */
   handshake: (identity: TlsIdentity) => boolean = () => true;
   readonly #brokers = new Map<string, Broker>();
+  /** By their layers. Each pass of the controller asks for them, and they take long to compute. */
+  readonly #settings = new Map<string, readonly Setting[]>();
 
   start({
     ip,
@@ -205,13 +207,9 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
       protocols?.includes(`${listener}:${usesTls ? 'SSL' : 'PLAINTEXT'}`),
       'the operator uses the protocol of the port',
     );
-    return brokerConfigEntries(layers).map(({ name, value, readOnly, definition, synonyms }) => ({
-      name,
-      type: types[definition.type as keyof typeof types] ?? 'text',
-      readOnly,
-      value,
-      ...settingLayers(name, synonyms),
-    }));
+    const key = JSON.stringify([[...layers.broker], [...layers.cluster], [...layers.static]]);
+    if (!this.#settings.has(key)) this.#settings.set(key, settingsOf(layers));
+    return this.#settings.get(key)!;
   }
 
   async disk({ host }: BrokerAddress): Promise<BrokerDisk> {
@@ -333,4 +331,14 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   #layers({ altered, started }: Broker): BrokerConfigLayers {
     return { broker: altered, cluster: this.alteredForAll, static: started };
   }
+}
+
+function settingsOf(layers: BrokerConfigLayers): readonly Setting[] {
+  return brokerConfigEntries(layers).map(({ name, value, readOnly, definition, synonyms }) => ({
+    name,
+    type: types[definition.type as keyof typeof types] ?? 'text',
+    readOnly,
+    value,
+    ...settingLayers(name, synonyms),
+  }));
 }

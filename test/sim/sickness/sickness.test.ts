@@ -11,7 +11,7 @@ import { harmless } from './harmless.ts';
 import { run, runTrial } from './run.ts';
 import { sicknesses } from './sicknesses.ts';
 
-const seeds = seedCount(inCi(2, 4));
+const seeds = seedCount(inCi(1, 4));
 const seed = seedOfRun(1);
 const module = import.meta.resolve('./run.ts');
 

@@ -8,12 +8,12 @@
  *
  * `kill` and `powerOn` create the ports of a new process. Call these methods between two events, not from the process itself.
  */
-import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import type { Prng } from '../../../common/base/prng.ts';
 import { type Logger, silentLogger } from '../../../common/port/logger.ts';
 import { type BudgetTable, budgetTable } from '../../../broker/budget/budget-table.ts';
 import { createBudgets } from '../../../broker/budget/budgets.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
+import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { noCompression } from './no-compression.ts';
 import type { SimBucket } from './sim-bucket.ts';
@@ -198,7 +198,7 @@ export class SimMachine {
       random: new SimRandom(this.#prng.fork()),
       disk,
       network: this.#world.network.host(this.address, process),
-      crc32c,
+      crc32c: nodeCrc32c,
       compression: noCompression,
       converter: simConverter(process),
       schemaChecks: simSchemaChecks(process),

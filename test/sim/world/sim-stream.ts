@@ -13,7 +13,7 @@
 // - `done` of each write is called once, when its last byte is in the window or the stream is closed
 // - `onClose` of a handler is called once, after the last byte that arrives
 
-import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import type { Prng } from '../../../common/base/prng.ts';
 import type { ReceiveQueue, Stream, StreamHandler } from '../../../common/port/network.ts';
 import type { Timers } from '../../../common/port/timers.ts';
@@ -333,7 +333,7 @@ export class SimStream implements Stream {
 
   onArrived(bytes: Uint8Array): void {
     if (this.#destroyed) return this.#send(() => this.#peer?.onReset());
-    this.#wire.timers.note(crc32c(bytes, 0, bytes.length));
+    this.#wire.timers.note(nodeCrc32c(bytes, 0, bytes.length));
     this.#arrived.push(bytes);
     if (this.#wire.splitsFrames || this.#reading) return this.#scheduleRead();
     this.#reading = true;

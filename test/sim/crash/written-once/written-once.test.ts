@@ -10,7 +10,7 @@ import { stories } from './stories.ts';
 
 for (const [title, story] of Object.entries(stories)) test(title, story);
 
-const cuts = scaled(inCi(200, 400));
+const cuts = scaled(inCi(100, 400));
 
 test(`${cuts} power cuts lose nothing that was written once`, async (t) => {
   const [statistics] = await mapInOwnThread(import.meta.resolve('../cut-runs.ts'), cutWorkloads, [

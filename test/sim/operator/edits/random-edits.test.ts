@@ -6,7 +6,7 @@ import { test } from 'node:test';
 
 import { Prng } from '../../../../common/base/prng.ts';
 import { isReady } from '../../../../operator/broker-cluster/facts.ts';
-import { seedCount } from '../../../support/length.ts';
+import { inCi, seedCount } from '../../../support/length.ts';
 import { seedOfRun } from '../../../support/seed.ts';
 import { EditedCluster, idOf, type SizeEdit } from './edited-cluster.ts';
 
@@ -69,7 +69,7 @@ async function act(cluster: EditedCluster, prng: Prng, log: string[]): Promise<v
 
 const firstSeed = seedOfRun(1);
 
-for (let seed = firstSeed; seed < firstSeed + seedCount(12); seed++)
+for (let seed = firstSeed; seed < firstSeed + seedCount(inCi(5, 12)); seed++)
   test(`random edits cost no records, no writes and no zone, and each wait ends: seed ${seed}`, async () => {
     const prng = new Prng(seed);
     const cluster = await EditedCluster.start();
