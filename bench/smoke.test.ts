@@ -1,6 +1,6 @@
 /**
  * Tests that the load tools check their arguments and the responses, and that experiments produce a complete report. It checks no
- * performance, because other processes disturb a machine that runs tests. The short form runs three rows, with Caudal on both sides.
+ * performance, because other processes disturb a machine that runs tests. The short form runs two rows, with Caudal on both sides.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -93,27 +93,30 @@ function testRows(what: string, rows: readonly number[], reason = skip, on = cau
 }
 
 testRows('a producer, alone and beside readers,', [5, 14]);
-testRows('many small clients with TLS', [2], await skipWithout('go'));
 
-test('a comparison of builds starts the named checkout, with the settings of its side', {
-  skip,
-}, async () => {
-  const printed = async (...args: string[]): Promise<string> => {
-    const options = { ...parseOptions(['ROWS=5', 'PAIRS=1', 'SECONDS=0.1', ...args], {}), warmSeconds: 0 };
-    const lines: string[] = [];
-    await compareBuilds(options.builds!, options, (text) => lines.push(text));
-    return lines.join('\n');
-  };
-  assert.match(await printed(`BEFORE=${root}`), /^\| 5 \| p50 \(us\) \| \d/m);
-  assert.match(await printed(`BEFORE=${root}/bench`), /failed: .*bench\/bin\/caudal/s);
-  assert.match(await printed(`BEFORE=${root}`, 'BEFORE_SET=num.partitions=x'), /failed: .*num\.partitions/s);
-});
+if (isLongForm)
+  test('a comparison of builds starts the named checkout, with the settings of its side', {
+    skip,
+  }, async () => {
+    const printed = async (...args: string[]): Promise<string> => {
+      const options = { ...parseOptions(['ROWS=5', 'PAIRS=1', 'SECONDS=0.1', ...args], {}), warmSeconds: 0 };
+      const lines: string[] = [];
+      await compareBuilds(options.builds!, options, (text) => lines.push(text));
+      return lines.join('\n');
+    };
+    assert.match(await printed(`BEFORE=${root}`), /^\| 5 \| p50 \(us\) \| \d/m);
+    assert.match(await printed(`BEFORE=${root}/bench`), /failed: .*bench\/bin\/caudal/s);
+    assert.match(
+      await printed(`BEFORE=${root}`, 'BEFORE_SET=num.partitions=x'),
+      /failed: .*num\.partitions/s,
+    );
+  });
 
 if (isLongForm) {
   const { sides } = parseOptions([], process.env);
   const withoutJava = await skipWithout('cc', 'java');
   testRows('Apache Kafka', [6, 7, 12], withoutJava, sides);
-  testRows('many small clients', [1, 4], await skipWithout('go'));
+  testRows('many small clients', [1, 2, 4], await skipWithout('go'));
   testRows('single brokers', [13, 18]);
   testRows('clusters', [8, 9, 10, 15, 17]);
   testRows('an aged broker', [19, 20, 21], skipWithoutMemoryLimit);

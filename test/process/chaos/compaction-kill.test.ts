@@ -1,7 +1,7 @@
 /**
  * Kills the broker by SIGKILL while it compacts a topic that is being written. After each start, every key has its last
  * acknowledged value, or a newer one that was in flight. No deleted key is back, and order and offsets are unchanged. TEST_SCALE
- * multiplies the number of kills (10). CAUDAL_SEED determines their times and the records.
+ * multiplies the number of kills. CAUDAL_SEED determines their times and the records.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,7 +10,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import type { KafkaRecord } from '../../../common/protocol/record.ts';
 import { startCaudal } from '../../support/caudal.ts';
-import { scaled } from '../../support/length.ts';
+import { inCi, scaled } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { CompactionModel } from '../../sim/log/compaction-model.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
@@ -21,7 +21,7 @@ import { recordsOfBatch } from '../../sim/log/compaction-fixture.ts';
 import { mustHold } from '../../support/violation.ts';
 import { patienceMs } from '../../support/patience.ts';
 
-const kills = scaled(10);
+const kills = scaled(inCi(4, 10));
 const seed = freshSeed();
 const topic = 'compacted';
 const partitions = 3;

@@ -1,7 +1,7 @@
 /**
  * Kills the broker by SIGKILL in the middle of its recovery, again and again. Each start recovers completely, whatever the one
  * before it had done, and no acknowledged record is lost. During recovery, the broker is alive but not ready, and accepts no
- * clients. TEST_SCALE multiplies the amount of data (256). CAUDAL_SEED sets the times of the kills.
+ * clients. TEST_SCALE multiplies the amount of data. CAUDAL_SEED sets the times of the kills.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -17,15 +17,15 @@ import { Consumer } from '../../../client/consumer.ts';
 import { latestTimestamp, listOffsets } from '../../../client/offsets.ts';
 import { Producer } from '../../../client/producer.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
-import { scaled } from '../../support/length.ts';
+import { inCi, scaled } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { mustHold } from '../../support/violation.ts';
 import { until } from '../../support/until.ts';
 
-const megabytes = scaled(256);
+const megabytes = scaled(inCi(128, 256));
 const seed = freshSeed();
-const killsWanted = 12;
+const killsWanted = inCi(8, 12);
 const valueBytes = 65_536;
 const partitions = 2;
 const topics = ['durable', 'replicated'] as const;

@@ -9,6 +9,7 @@ import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { compressionCodec } from '../../../common/port/compression.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { Authority, pemSettings } from '../../support/certificates.ts';
+import { isLongForm } from '../../support/length.ts';
 import { removeFolder, run, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
@@ -209,22 +210,23 @@ test('--ignore-timestamps accepts other timestamps, and still finds other differ
   assert.match(stdout, /times-0: offset 1: the value differs at byte 0\n/);
 });
 
-test('400 MB of records with 400,000 differences are compared within a heap of 48 MB', async () => {
-  const batchWith = (changed: string) =>
-    Array.from({ length: 2_000 }, (_, at) => fixedRecord(null, (at % 2 === 0 ? 'a' : changed).repeat(491)));
-  const plain = batchOf(batchWith('b'));
-  const packed = await packedBatchOf(batchWith('c'), compressionCodec.zstd);
-  for (const writer of [inOld, inNew]) await writer.createTopic('large', unexpiring());
-  for (let count = 0; count < 400; count++)
-    await Promise.all([inOld.append('large', plain), inNew.append('large', packed)]);
-  // The bytes of records are outside of the heap, so the size of the whole process is checked too.
-  const printsPeak =
-    'data:text/javascript,process.on("exit",()=>console.error(process.resourceUsage().maxRSS))';
-  const flags = ['--max-old-space-size=48', '--import', printsPeak];
-  const args = [...flags, commandFile, ...compare, '--all', '--topic', 'large', '-o', 'json'];
-  const { code, stdout, stderr } = await run(process.execPath, args, { timeoutMs: 600_000 });
-  assert.equal(code, 1, stderr);
-  const { compared, counts } = (JSON.parse(String(stdout)) as ComparisonReport).areas[2]!;
-  assert.deepEqual([compared, counts.difference], [800_000, 400_000]);
-  assert.ok(Number(stderr) < 300 * 1024, `the process needed ${stderr.trim()} KiB`);
-});
+if (isLongForm)
+  test('400 MB of records with 400,000 differences are compared within a heap of 48 MB', async () => {
+    const batchWith = (changed: string) =>
+      Array.from({ length: 2_000 }, (_, at) => fixedRecord(null, (at % 2 === 0 ? 'a' : changed).repeat(491)));
+    const plain = batchOf(batchWith('b'));
+    const packed = await packedBatchOf(batchWith('c'), compressionCodec.zstd);
+    for (const writer of [inOld, inNew]) await writer.createTopic('large', unexpiring());
+    for (let count = 0; count < 400; count++)
+      await Promise.all([inOld.append('large', plain), inNew.append('large', packed)]);
+    // The bytes of records are outside of the heap, so the size of the whole process is checked too.
+    const printsPeak =
+      'data:text/javascript,process.on("exit",()=>console.error(process.resourceUsage().maxRSS))';
+    const flags = ['--max-old-space-size=48', '--import', printsPeak];
+    const args = [...flags, commandFile, ...compare, '--all', '--topic', 'large', '-o', 'json'];
+    const { code, stdout, stderr } = await run(process.execPath, args, { timeoutMs: 600_000 });
+    assert.equal(code, 1, stderr);
+    const { compared, counts } = (JSON.parse(String(stdout)) as ComparisonReport).areas[2]!;
+    assert.deepEqual([compared, counts.difference], [800_000, 400_000]);
+    assert.ok(Number(stderr) < 300 * 1024, `the process needed ${stderr.trim()} KiB`);
+  });

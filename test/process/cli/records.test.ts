@@ -8,6 +8,7 @@ import { partitionForKey } from '../../../common/base/hash/murmur2.ts';
 import { type Peer, startPeer } from '../../support/peer.ts';
 import { mustRun } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
+import { WireClient } from '../../support/wire/client.ts';
 import {
   type Caudal,
   caudalFor,
@@ -19,20 +20,22 @@ import {
 const skipKcat = await skipWithout('kcat');
 let peer: Peer;
 let caudal: Caudal;
+let wire: WireClient;
 let topics = 0;
 
 before(async () => {
   peer = await startPeer();
   caudal = caudalFor(peer.bootstrap);
+  wire = await WireClient.connect(peer.bootstrap);
 });
-after(() => peer.remove());
+after(() => wire.close().finally(() => peer.remove()));
 
 const done = (args: readonly string[], options: CommandOptions = {}): Promise<string> =>
   succeeds(caudal, args, options);
 
 async function newTopic(partitions = 1): Promise<string> {
   const name = `records-${topics++}`;
-  await done(['topic', 'create', name, '-p', String(partitions)]);
+  await wire.createTopic(name, { partitions });
   return name;
 }
 

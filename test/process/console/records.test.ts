@@ -10,6 +10,7 @@ import type { ExportResult, RecordPage, ScanLine, TopicRecord } from '../../../c
 import { type ApiCall, startConsole } from '../../support/console/console.ts';
 import { startRecordsSetup, transact, writeDisorder, writeFiller } from '../../support/console/records.ts';
 import { hugeOffset, startScriptedLog } from '../../support/console/scripted-log.ts';
+import { isLongForm } from '../../support/length.ts';
 import { batchOf, packedBatchOf, record } from '../../support/wire/batch.ts';
 
 const setup = await startRecordsSetup();
@@ -241,20 +242,23 @@ test('a live tail finds a new partition, and waits for the end of a transaction'
   assert.deepEqual(texts((await tail).flatMap(({ records }) => records)).sort(), ['after', 'new']);
 });
 
-test('a search through 300 MB keeps the server small', {
-  skip: process.platform !== 'linux' && 'needs /proc',
-}, async (context) => {
-  await wire.createTopic('hay', { partitions: 4 });
-  await wire.append('hay', batchOf([record('a needle')]));
-  await writeFiller(wire, 'hay', 550, 4);
-  const fresh = await startConsole(setup.broker);
-  context.after(() => fresh.stop());
-  const lines = await fresh.lines<ScanLine>('/topics/hay/records/search?text=needle');
-  assert.deepEqual(texts(lines.flatMap(({ records }) => records)), ['a needle']);
-  assert.deepEqual([lines.at(-1)!.end, lines.at(-1)!.scannedRecords], ['complete', 2_750_001]);
-  const peakKib = Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${fresh.child.pid}/status`, 'utf8'))![1]);
-  assert.ok(peakKib < 250 * 1024, `${peakKib} KiB`);
-});
+if (isLongForm)
+  test('a search through 300 MB keeps the server small', {
+    skip: process.platform !== 'linux' && 'needs /proc',
+  }, async (context) => {
+    await wire.createTopic('hay', { partitions: 4 });
+    await wire.append('hay', batchOf([record('a needle')]));
+    await writeFiller(wire, 'hay', 550, 4);
+    const fresh = await startConsole(setup.broker);
+    context.after(() => fresh.stop());
+    const lines = await fresh.lines<ScanLine>('/topics/hay/records/search?text=needle');
+    assert.deepEqual(texts(lines.flatMap(({ records }) => records)), ['a needle']);
+    assert.deepEqual([lines.at(-1)!.end, lines.at(-1)!.scannedRecords], ['complete', 2_750_001]);
+    const peakKib = Number(
+      /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${fresh.child.pid}/status`, 'utf8'))![1],
+    );
+    assert.ok(peakKib < 250 * 1024, `${peakKib} KiB`);
+  });
 
 test('offsets above 2^53 are exact, and all that cannot be read is named', async (context) => {
   const log = await startScriptedLog();

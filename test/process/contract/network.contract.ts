@@ -85,9 +85,11 @@ interface Link {
 
 type Linked = (make: () => NetworkHarness, work: (link: Link) => Promise<void>) => Promise<void>;
 
+const period = Uint8Array.from({ length: 1 << 16 }, (_, index) => index * 7 + (index >> 8));
+
 function pattern(length: number): Uint8Array {
   const bytes = new Uint8Array(length);
-  for (let index = 0; index < length; index++) bytes[index] = (index * 7 + (index >> 8)) & 255;
+  Buffer.from(bytes.buffer).fill(period);
   return bytes;
 }
 

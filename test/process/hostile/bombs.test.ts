@@ -21,7 +21,7 @@ import { WireClient } from '../../support/wire/client.ts';
 import { batchesOf } from '../../support/wire/responses.ts';
 import { produceOf } from '../../support/wire/requests.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
-import { Witness } from './witness.ts';
+import { calm, Witness } from './witness.ts';
 
 const mib = 1_048_576;
 /** Maximum additional memory during one lookup. */
@@ -166,7 +166,7 @@ for (const [index, { what, codec, payload }] of (await bombs()).entries()) {
     const trusted = codec === compressionCodec.none ? undefined : await trustedClient(codec);
     await client.append(topic, batchOf(three), 1);
     const before = (await broker.report()).rssBytes;
-    const witness = await Witness.start(broker.bootstrap, 0x40 + index);
+    const witness = await Witness.start(broker.bootstrap, 0x40 + index, calm);
     const report = await assertHarmless(broker, { what, rssBytesMax: before + growthMax }, async () => {
       const refused = await client.produce(topic, batchOf(three, { attributes: codec, payload }));
       assert.equal(refused.errorCode, errorCode.INVALID_RECORD);
@@ -205,7 +205,7 @@ test('concurrent lookups in compression bombs decompress only a few at a time', 
     await trusted.close();
   }
   const before = (await broker.report()).rssBytes;
-  const witness = await Witness.start(broker.bootstrap, 0x3f);
+  const witness = await Witness.start(broker.bootstrap, 0x3f, calm);
   const clients = await Promise.all(
     Array.from({ length: crowd }, () => WireClient.connect(broker.bootstrap)),
   );

@@ -15,7 +15,7 @@ import { ConnectionClosed, WireConnection } from '../../support/wire/connection.
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
 import { ownClientSoftware, type RequestKind, servedKinds } from '../../support/messages/served-kinds.ts';
-import { Witness } from './witness.ts';
+import { calm, Witness } from './witness.ts';
 
 const mib = 1_048_576;
 const rssBytesMax = 512 * mib;
@@ -47,15 +47,16 @@ function messageWith(entry: CatalogEntry, path: readonly Field[], count: number)
   const root = entry.defaults();
   let place = root;
   for (const [index, field] of path.entries()) {
-    const make = (): unknown =>
-      primitives.has(field.type) ? smallest(field.type, index) : entry.defaults(field.type);
+    const item: unknown = primitives.has(field.type)
+      ? smallest(field.type, index)
+      : entry.defaults(field.type);
     const last = index === path.length - 1;
     if (field.array) {
-      const items = Array.from({ length: last ? count : 1 }, make);
+      const items = Array<unknown>(last ? count : 1).fill(item);
       place[field.name] = items;
       place = items[0] as Fields;
     } else {
-      place[field.name] ??= make();
+      place[field.name] ??= item;
       place = place[field.name] as Fields;
     }
   }
@@ -92,7 +93,7 @@ async function send(frame: Uint8Array, expectsAnswer: boolean): Promise<void> {
 
 test('the largest arrays of each request neither block the event loop nor exhaust the memory', async () => {
   let frames = 0;
-  const witness = await Witness.start(broker.bootstrap, 0x77);
+  const witness = await Witness.start(broker.bootstrap, 0x77, calm);
   for (const { api, entry, version } of await servedVersions()) {
     for (const path of arraysIn(entry.message.fields, version)) {
       const what = `${api.name} ${version}, ${path.map((field) => field.name).join('.')}`;

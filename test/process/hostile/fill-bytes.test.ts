@@ -4,22 +4,23 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { inCi } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { attack } from './attacker.ts';
 import { assertUnharmed } from './probed-broker.ts';
 import { startTargetBroker } from './fixture.ts';
-import { Witness } from './witness.ts';
+import { allSizes, Witness } from './witness.ts';
 
 const seed = freshSeed();
 const clients = 24;
-const frames = 8_000;
+const frames = inCi(3_000, 8_000);
 const mib = 1_048_576;
 
 test(`${clients} clients read only their own records during ${frames} hostile frames (seed ${seed})`, async () => {
   const { broker, source } = await startTargetBroker(seed);
   try {
     const fills = Array.from({ length: clients }, (_, index) => 0x30 + index * 5);
-    const witnesses = await Promise.all(fills.map((fill) => Witness.start(broker.bootstrap, fill, 5)));
+    const witnesses = await Promise.all(fills.map((fill) => Witness.start(broker.bootstrap, fill, allSizes)));
     const at = broker.bootstrap.lastIndexOf(':');
     await attack({
       host: broker.bootstrap.slice(0, at),

@@ -69,7 +69,7 @@ export async function assertSurvivesFrames(
   let sent = 0;
   const outcomes: Record<Outcome, number> = { answered: 0, closed: 0, waiting: 0 };
   try {
-    await measureIdleBroker(broker);
+    if (isLongForm) await measureIdleBroker(broker);
     const witnesses = await Promise.all(
       [0x11, 0x22, 0x33].map((fill) => Witness.start(broker.bootstrap, fill)),
     );

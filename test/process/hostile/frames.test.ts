@@ -5,11 +5,11 @@
  * TEST_SCALE multiplies the number of frames. CAUDAL_SEED repeats a run.
  */
 import { test } from 'node:test';
-import { scaled } from '../../support/length.ts';
+import { inCi, scaled } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { assertSurvivesFrames } from './frame-run.ts';
 
-const frames = scaled(12_000);
+const frames = scaled(inCi(6_000, 12_000));
 const seed = freshSeed();
 
 test(`${frames} hostile frames affect neither the broker nor other clients (seed ${seed})`, () =>

@@ -9,7 +9,17 @@ import { WireClient } from '../../support/wire/client.ts';
 
 /** Sizes from small records, which are copied, to large ones, which get their own memory. */
 const recordBytes = [60, 700, 5_000, 40_000, 200_000];
-const pauseMs = 4;
+
+interface Pace {
+  /** It uses this many of the record sizes in turn. */
+  readonly sizes: number;
+  readonly pauseMs: number;
+}
+
+const busy: Pace = { sizes: 2, pauseMs: 4 };
+export const allSizes: Pace = { ...busy, sizes: recordBytes.length };
+/** For single attacks, whose tests mostly wait for the probe. */
+export const calm: Pace = { ...busy, pauseMs: 40 };
 
 export interface WitnessReport {
   readonly written: number;
@@ -22,7 +32,7 @@ export class Witness {
   readonly #client: WireClient;
   readonly #topic: string;
   readonly #fill: number;
-  readonly #sizes: number;
+  readonly #pace: Pace;
   readonly #roundTripsMs: number[] = [];
   #written = 0;
   #read = 0;
@@ -31,19 +41,18 @@ export class Witness {
   /** The first error, if any. */
   complaint: unknown;
 
-  private constructor(client: WireClient, topic: string, fill: number, sizes: number) {
-    this.#sizes = sizes;
+  private constructor(client: WireClient, topic: string, fill: number, pace: Pace) {
+    this.#pace = pace;
     this.#client = client;
     this.#topic = topic;
     this.#fill = fill;
   }
 
-  /** Uses the first `sizes` record sizes in turn. */
-  static async start(bootstrap: string, fill: number, sizes = 2): Promise<Witness> {
+  static async start(bootstrap: string, fill: number, pace: Pace = busy): Promise<Witness> {
     const client = await WireClient.connect(bootstrap);
     const topic = `witness-${fill}`;
     await client.createTopic(topic, { configs: { 'retention.bytes': '-1' } });
-    const witness = new Witness(client, topic, fill, sizes);
+    const witness = new Witness(client, topic, fill, pace);
     witness.#running = witness.#run().catch((error: unknown) => {
       witness.complaint = error;
     });
@@ -51,7 +60,7 @@ export class Witness {
   }
 
   #recordOf(number: number): Uint8Array {
-    const value = new Uint8Array(recordBytes[(number + this.#fill) % this.#sizes]!).fill(this.#fill);
+    const value = new Uint8Array(recordBytes[(number + this.#fill) % this.#pace.sizes]!).fill(this.#fill);
     new DataView(value.buffer).setUint32(0, number);
     return value;
   }
@@ -69,7 +78,7 @@ export class Witness {
       }
       assert.equal(this.#read, this.#written, 'all acknowledged records must be readable');
       this.#roundTripsMs.push(performance.now() - began);
-      await sleep(pauseMs);
+      await sleep(this.#pace.pauseMs);
     }
   }
 

@@ -21,6 +21,7 @@ import { conditionOf } from '../../../operator/runtime/conditions.ts';
 import { type Topic, topics } from '../../../operator/runtime/resources.ts';
 import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
+import { isLongForm } from '../../support/length.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { TopicOperator } from './topic-operator.ts';
 import { namespace } from '../../sim/operator/topic-fixture.ts';
@@ -275,18 +276,19 @@ test('a plan estimates the deleted bytes within a tenth, and nothing is deleted 
   });
 });
 
-test('topics that are created together are not rejected for their total number of partitions', async (t) => {
-  const fixture = operator(t);
-  // One request may create only one of these two topics.
-  const names = ['wide-0', 'wide-1'];
-  for (const name of names) fixture.create(name, { partitions: 6_000, deletionPolicy: 'Delete' });
-  for (const name of names) await fixture.untilReady(name);
-  assert.ok(!fixture.events.reasons.includes('Refused'), fixture.events.reasons.join());
-  for (const name of names) fixture.remove(name);
-  await fixture.until('both Topics are deleted', () =>
-    names.every((name) => fixture.get(name) === undefined),
-  );
-});
+if (isLongForm)
+  test('topics that are created together are not rejected for their total number of partitions', async (t) => {
+    const fixture = operator(t);
+    // One request may create only one of these two topics.
+    const names = ['wide-0', 'wide-1'];
+    for (const name of names) fixture.create(name, { partitions: 6_000, deletionPolicy: 'Delete' });
+    for (const name of names) await fixture.untilReady(name);
+    assert.ok(!fixture.events.reasons.includes('Refused'), fixture.events.reasons.join());
+    for (const name of names) fixture.remove(name);
+    await fixture.until('both Topics are deleted', () =>
+      names.every((name) => fixture.get(name) === undefined),
+    );
+  });
 
 test('a topic with more partitions than the broker allows is reported, and created once there is room', async (t) => {
   const fixture = operator(t);

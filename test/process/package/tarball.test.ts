@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import ownManifest from '../../../package.json' with { type: 'json' };
 import { withSourcePositions } from '../../../scripts/source-maps.ts';
 import { assertServesPage } from '../../support/console/page.ts';
+import { isLongForm } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun } from '../../support/process.ts';
 import { callRegistry } from '../../support/registry-call.ts';
@@ -35,16 +36,17 @@ const changeTimes = (folder: string): string[] =>
     .sort()
     .map((path) => `${path} ${statSync(join(folder, path)).ctimeMs}`);
 
-test('the script that the workflow runs on macOS and on ARM sends a record', {
-  timeout: timeoutMs,
-}, async () => {
-  const env = { ...userEnv, npm_config_prefer_offline: 'true' };
-  const { stdout } = await mustRun(join(root, '.ci/send-record'), [installed.tarball], { env, timeoutMs });
-  assert.equal(
-    stdout.toString(),
-    `a record has gone through the broker on ${process.platform} ${process.arch}\n`,
-  );
-});
+if (isLongForm)
+  test('the script that the workflow runs on macOS and on ARM sends a record', {
+    timeout: timeoutMs,
+  }, async () => {
+    const env = { ...userEnv, npm_config_prefer_offline: 'true' };
+    const { stdout } = await mustRun(join(root, '.ci/send-record'), [installed.tarball], { env, timeoutMs });
+    assert.equal(
+      stdout.toString(),
+      `a record has gone through the broker on ${process.platform} ${process.arch}\n`,
+    );
+  });
 
 test('the tarball holds only what runs, and is smaller than 13 MB', async () => {
   const runs =

@@ -13,6 +13,7 @@ import type { Cluster } from '../../../client/cluster.ts';
 import { shareOffsets } from '../../../client/share/share-offsets.ts';
 import { foreignClient } from '../../support/foreign-client.ts';
 import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
+import { inCi } from '../../support/length.ts';
 import { logBytesIn } from '../../support/log-bytes.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
@@ -27,7 +28,7 @@ import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { contentsOf, textOf, valuesOf } from './contents.ts';
 import { differences } from './offers/offer.ts';
 import { outputOffers, schemaOfSample } from './offers/schemas.ts';
-import { upgradesWith } from './pairs.ts';
+import { releasesWith } from './pairs.ts';
 import { type Build, buildOf, releases, today } from './releases.ts';
 import { quickSettings, SampleData, writeValues } from './sample-data.ts';
 
@@ -148,7 +149,7 @@ async function assertContinues(site: Site, expected: object, data: SampleData): 
   data.assertIn(await site.client.retry(() => contentsOf(site.client)));
 }
 
-for (const release of upgradesWith('command caudal restore run')) {
+for (const release of releasesWith('command caudal restore run')) {
   const title = `today's broker opens the folder of ${release.name} with its bucket, and is restored from that bucket`;
   test(title, { skip: await skipWithoutCommit(release) }, async (context) => {
     const old = await buildOf(release.commit);
@@ -222,7 +223,7 @@ async function invalidOf(
   return { rows, lines };
 }
 
-for (const release of upgradesWith('command caudal restore export')) {
+for (const release of inCi([], releasesWith('command caudal restore export'))) {
   const title = `today's broker keeps the invalid objects of ${release.name}, and serves none of their records`;
   test(title, { skip: await skipWithoutCommit(release) }, async (context) => {
     const site = await restoreEarlierPoint(context, await buildOf(release.commit));

@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
+import { inCi } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { untilPasses } from '../../support/until.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
@@ -42,7 +43,7 @@ function baseOffsetOf({ dataFolder }: CaudalPeer): number {
   return Number(/"topic":"t",.*?"offset":(\d+)/.exec(text)?.[1]);
 }
 
-for (const release of [withoutJournal, releases().at(-1)!])
+for (const release of [...inCi([], [withoutJournal]), releases().at(-1)!])
   test(`${release.name} finds all records and producers after a kill with a journal, and the upgrade does too`, {
     skip: await skipWithoutCommit(release),
     timeout: 5 * patienceMs,

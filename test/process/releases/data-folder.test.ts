@@ -7,13 +7,14 @@ import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { caudalPeer } from '../../support/caudal.ts';
+import { isLongForm } from '../../support/length.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustHold } from '../../support/violation.ts';
 import { type Contents, contentsOf } from './contents.ts';
 import { foreignClient } from '../../support/foreign-client.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
-import { upgradesWith } from './pairs.ts';
+import { releasesWith } from './pairs.ts';
 import { buildOf, type Release, releases, today } from './releases.ts';
 import { quickSettings, SampleData, type Settings } from './sample-data.ts';
 
@@ -114,7 +115,8 @@ async function testDataFolder(release: Release, story: Story): Promise<void> {
 }
 
 for (const release of releases()) await testDataFolder(release, 'killed');
-for (const release of upgradesWith('command caudal broker')) {
-  await testDataFolder(release, 'stopped');
+for (const release of releasesWith('command caudal broker')) {
+  // The story with extreme settings stops its brokers too.
+  if (isLongForm) await testDataFolder(release, 'stopped');
   await testDataFolder(release, 'with extreme settings');
 }

@@ -5,7 +5,7 @@ import { type CaudalOptions, type CaudalPeer, startCaudal } from '../../support/
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
-import { upgradesWith } from './pairs.ts';
+import { releasesWith } from './pairs.ts';
 import { buildOf, type Release, today } from './releases.ts';
 import { quickSettings } from './sample-data.ts';
 
@@ -39,13 +39,13 @@ export async function startWithClient(
   return { broker, client };
 }
 
-/** Defines a test for each release that `upgradesWith` chooses for `offer`. */
+/** Defines a test for each release that `releasesWith` chooses for `offer`. */
 export async function testEachRelease(
   title: string,
   { offer, ...options }: CaudalOptions & { readonly offer: string },
   body: (fixture: ReleaseFixture) => Promise<void>,
 ): Promise<void> {
-  const all = upgradesWith(offer);
+  const all = releasesWith(offer);
   for (const release of all)
     test(`${release.name}: ${title}`, { skip: await skipWithoutCommit(release) }, async (context) => {
       const { program } = await buildOf(release.commit);

@@ -15,13 +15,13 @@ import { ClusterFixture, key, type Spec } from '../../sim/operator/cluster-fixtu
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
 import { root } from '../../support/repository.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
-import { upgradesWith } from './pairs.ts';
+import { releasesWith } from './pairs.ts';
 import type { Release } from './releases.ts';
 
 type CreateController = typeof createBrokerClusterController;
 
 /** The test begins with release 0.3.0, the first that has this offer. */
-const tested = upgradesWith('command caudal kept list');
+const tested = releasesWith('command caudal kept list');
 
 async function releasedController(release: Release, folder: string): Promise<CreateController> {
   const archive = join(folder, 'source.tar');

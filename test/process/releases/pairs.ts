@@ -9,14 +9,8 @@ function allWith(offer: string): readonly Release[] {
   return all;
 }
 
-/** The releases whose data today's code opens. In CI, these are the first that has `offer`, and the newest. */
-export function upgradesWith(offer: string): readonly Release[] {
-  const all = allWith(offer);
-  return isLongForm ? all : all.filter((_, at) => at === 0 || at === all.length - 1);
-}
-
-/** The releases that have `offer`, and open the data of today's code. In CI, this is only the newest. */
-export const rollbacksWith = (offer: string): readonly Release[] => allWith(offer).slice(isLongForm ? 0 : -1);
+/** The releases that have `offer`. In CI, this is only the newest. */
+export const releasesWith = (offer: string): readonly Release[] => allWith(offer).slice(isLongForm ? 0 : -1);
 
 export function lastWithout(offer: string): Release {
   const last = releases().at(-1 - allWith(offer).length);

@@ -29,7 +29,7 @@ import { ClusterClient } from '../../support/wire/cluster-client.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { StrictS3 } from '../contract/strict-s3.ts';
 import { type Contents, contentsOf, valuesOf } from './contents.ts';
-import { lastWithout, rollbacksWith } from './pairs.ts';
+import { lastWithout, releasesWith } from './pairs.ts';
 import { type Build, buildOf, type Release, releases, today } from './releases.ts';
 import { quickSettings, SampleData, writeValues } from './sample-data.ts';
 
@@ -191,7 +191,7 @@ async function loseRecords(site: ClusterSite, topics: readonly string[]): Promis
 const keptOffer = 'command caudal kept list';
 const knowsKept = ({ offers }: Release): boolean => offers.has(keptOffer);
 
-const keptTargets = [...(isLongForm ? [lastWithout(keptOffer)] : []), ...rollbacksWith(keptOffer)];
+const keptTargets = isLongForm ? [lastWithout(keptOffer), ...releasesWith(keptOffer)] : [];
 
 for (const older of keptTargets) {
   const keptTitle = `${older.name} ${knowsKept(older) ? 'serves' : 'ignores'} today's kept records, and the next upgrade finds them again`;

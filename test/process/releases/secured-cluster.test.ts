@@ -28,7 +28,7 @@ import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { type Contents, contentsOf } from './contents.ts';
 import { foreignClient } from '../../support/foreign-client.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
-import { upgradesWith } from './pairs.ts';
+import { releasesWith } from './pairs.ts';
 import { buildOf, releases, today } from './releases.ts';
 import { quickSettings, SampleData } from './sample-data.ts';
 
@@ -158,7 +158,7 @@ const paymentsIn = ({ partitions, groups }: Contents): readonly unknown[] => [
   groups['payers']?.[0]?.offset,
 ];
 
-for (const release of upgradesWith('flag caudal broker --peers')) {
+for (const release of releasesWith('flag caudal broker --peers')) {
   const title = `today's brokers open a secured cluster of ${release.name} with an open transaction and a fold`;
   test(title, { skip: await skipWithoutCommit(release) }, async (context) => {
     const { program } = await buildOf(release.commit);

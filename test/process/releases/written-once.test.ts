@@ -4,13 +4,13 @@ import { startCaudal } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
 import { assertRecords, LargeWrites, setWalLevel } from '../broker/large-writes.ts';
-import { lastWithout, rollbacksWith } from './pairs.ts';
+import { lastWithout, releasesWith } from './pairs.ts';
 import { buildOf } from './releases.ts';
 
 const offer = 'setting broker log.wal.bypass.bytes';
 const cases = [
   { release: lastWithout(offer), level: 0 },
-  ...rollbacksWith(offer).map((release) => ({ release, level: 1 })),
+  ...releasesWith(offer).map((release) => ({ release, level: 1 })),
 ];
 
 for (const { release, level } of cases)

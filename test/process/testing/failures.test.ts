@@ -6,6 +6,7 @@ import { after, test } from 'node:test';
 
 import type { StartBrokerOptions } from '../../../cli/testing/testing.ts';
 import { CommandProcess } from '../../support/command-process.ts';
+import { inCi } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { isAlive, parentOf } from '../../support/process-state.ts';
@@ -113,9 +114,9 @@ test('variables of the program under test do not reach the broker', async (conte
   assert.ok(isAlive(kafka.broker(1).pid!));
 });
 
-test('twenty brokers that start at once each have only their own topic', async () => {
+test('many brokers that start at once each have only their own topic', async () => {
   await using all = new AsyncDisposableStack();
-  const names = Array.from({ length: 20 }, (_, index) => `topic-${index}`);
+  const names = Array.from({ length: inCi(6, 20) }, (_, index) => `topic-${index}`);
   const found = await Promise.all(
     names.map(async (name) => {
       const kafka = all.use(await start({ topics: { [name]: 1 } }));

@@ -6,13 +6,14 @@ import assert from 'node:assert/strict';
 import net from 'node:net';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { inCi } from '../../support/length.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { brokerOfFile, onKafka, type BrokerFixture } from '../../support/brokers/peer-fixture.ts';
 
 const broker = brokerOfFile();
 const partitions = 8;
 const recordBytes = 90_000;
-const rounds = onKafka ? 2 : 6;
+const rounds = onKafka ? 2 : inCi(2, 6);
 const perRound = onKafka ? 10 : 40;
 
 const valueOf = (partition: number, offset: number): Uint8Array => {

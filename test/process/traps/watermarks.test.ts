@@ -8,11 +8,12 @@ import { batchOfBytes } from '../../support/wire/batch.ts';
 import { type WireClient } from '../../support/wire/client.ts';
 import { batchesOf } from '../../support/wire/responses.ts';
 import { brokerOfFile, onKafka } from '../../support/brokers/peer-fixture.ts';
+import { inCi } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
 
 const broker = brokerOfFile();
 const partitions = 4;
-const asks = onKafka ? 2_000 : 10_000;
+const asks = onKafka ? 2_000 : inCi(2_000, 10_000);
 const batch = batchOfBytes(20_000);
 
 /** Appends until stopped. `ends` has the offset after the last acknowledged record. */
