@@ -22,6 +22,8 @@ export interface OuterBudget {
 }
 
 export class ReceiveBudget {
+  /** So much memory of frames whose senders have stalled does not count for the limit. */
+  stalledBytes = 0;
   readonly #ownBytesMax: number;
   readonly #outer: OuterBudget | undefined;
   readonly #grantedBytes: number;
@@ -39,7 +41,8 @@ export class ReceiveBudget {
   }
 
   get #bytesMax(): number {
-    return Math.min(this.#ownBytesMax, ((this.#outer?.bytesMax() ?? Infinity) * 2) / 3);
+    const outerBytesMax = this.#outer?.bytesMax() ?? Infinity;
+    return Math.min(this.#ownBytesMax, (outerBytesMax * 2) / 3) + this.stalledBytes;
   }
 
   get isShort(): boolean {
@@ -48,6 +51,16 @@ export class ReceiveBudget {
 
   get usedBytes(): number {
     return this.#usedBytes;
+  }
+
+  bytesOf(holder: BudgetHolder): number {
+    return this.#holders.get(holder) ?? 0;
+  }
+
+  /** If it was the oldest holder, the next one may now exceed the budget too. */
+  makeYoungest(holder: BudgetHolder): void {
+    const bytes = this.bytesOf(holder);
+    if (this.#holders.delete(holder)) this.#holders.set(holder, bytes);
   }
 
   /** Reserves memory for future bytes. False: the holder must wait until `onRoom` is called. */
@@ -78,7 +91,7 @@ export class ReceiveBudget {
   }
 
   give(holder: BudgetHolder, bytes: number): void {
-    const left = (this.#holders.get(holder) ?? 0) - bytes;
+    const left = this.bytesOf(holder) - bytes;
     assert(left >= 0, 'a holder must not release more memory than it took');
     if (left === 0) this.#holders.delete(holder);
     else this.#holders.set(holder, left);
@@ -96,7 +109,7 @@ export class ReceiveBudget {
   #add(holder: BudgetHolder, bytes: number): void {
     this.#usedBytes += bytes;
     this.#outer?.onChange(bytes);
-    this.#holders.set(holder, (this.#holders.get(holder) ?? 0) + bytes);
+    this.#holders.set(holder, this.bytesOf(holder) + bytes);
   }
 
   /** It skips small queued requests. They may wait for minutes, and then release next to nothing. */

@@ -64,6 +64,8 @@ export interface ReceiveQueueState {
   readonly segmentBytes: number;
   /** The shortest of the recent round trips. */
   readonly roundTripMs: number;
+  /** If the kernel has dropped packets of the stream: the time since it last accepted bytes. Otherwise 0. */
+  readonly sinceDropMs: number;
 }
 
 /** The bytes that the kernel has received for a stream, until they are read. Each method costs system calls. */

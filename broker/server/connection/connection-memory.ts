@@ -10,8 +10,12 @@ import { memoryOfRequest } from '../route-cost.ts';
 import type { Applicant } from './admission-queue.ts';
 import type { ConnectionServices } from './connection-services.ts';
 import { RecentBytes } from './disk-share.ts';
+import { frozenSenderMs } from './request-memory.ts';
 import type { RequestPipeline } from './request-pipeline.ts';
 import { UnsentAccount } from './unsent-account.ts';
+
+/** The longest time between two retransmissions in Linux. */
+const backOffMsMax = 120_000;
 
 interface Owner extends Pick<ConnectionInfo, 'remoteAddress' | 'principal'> {
   readonly silentSince: number;
@@ -34,10 +38,10 @@ export class ConnectionMemory implements Applicant, RecordMemory {
   clientId: string | null | undefined;
   /** Undefined if the connection may read into the large buffer of the network. */
   smallBuffer: Uint8Array | undefined;
+  readonly assembler: FrameAssembler;
   readonly #owner: Owner;
   readonly #stream: Stream;
   readonly #services: ConnectionServices;
-  readonly #assembler: FrameAssembler;
   readonly #pipeline: RequestPipeline;
   #unsent: UnsentAccount | undefined;
 
@@ -45,7 +49,7 @@ export class ConnectionMemory implements Applicant, RecordMemory {
     this.#owner = owner;
     this.#stream = stream;
     this.#services = services;
-    this.#assembler = assembler;
+    this.assembler = assembler;
     this.#pipeline = pipeline;
     this.smallBuffer = services.requests?.readSizes.bufferFor(this, false);
   }
@@ -61,12 +65,16 @@ export class ConnectionMemory implements Applicant, RecordMemory {
 
   // Requests
 
-  get receivedBytes(): number {
-    return this.#assembler.pendingBytes;
-  }
-
   get silentSince(): number {
     return this.#owner.silentSince;
+  }
+
+  /** While the broker does not read, the kernel may drop packets. TCP doubles its wait for each retry, so the next can take as long again. */
+  isBackingOff(now: number): boolean {
+    const silentMs = now - this.silentSince;
+    if (silentMs < frozenSenderMs) return false;
+    const unreadMs = (this.#stream.receiveQueue?.()?.measure().sinceDropMs ?? 0) - silentMs;
+    return silentMs < frozenSenderMs + Math.min(unreadMs, backOffMsMax);
   }
 
   onSmallBufferFull(): void {

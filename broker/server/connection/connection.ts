@@ -350,10 +350,10 @@ export class Connection implements StreamHandler, ConnectionInfo {
   }
 
   #isFrameLate(now: MonotonicMs): boolean {
-    const { limits } = this.#services;
-    const pendingBytes = this.#assembler.pendingBytes;
-    if (pendingBytes === 0 || this.#assembler.isBlocked || this.#paused) return false;
-    return now - this.#frameBeganAt > limits.frameGraceMs + pendingBytes / limits.frameBytesPerMsMin;
+    if (this.silentSince === Infinity) return false;
+    if (this.memory.isBackingOff(now)) this.#frameBeganAt = now;
+    const { frameGraceMs, frameBytesPerMsMin } = this.#services.limits;
+    return now - this.#frameBeganAt > frameGraceMs + this.#assembler.pendingBytes / frameBytesPerMsMin;
   }
 
   /** Closes the connection without a response and logs the reason. */

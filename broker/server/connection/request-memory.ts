@@ -3,7 +3,7 @@
 
 import type { Tasks } from '../../../common/flow/tasks.ts';
 import { connectionLimits } from '../../../common/peer/limits.ts';
-import { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
+import { type BudgetHolder, ReceiveBudget } from '../../../common/peer/receive-budget.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { apiKey } from '../../../common/protocol/api-keys.ts';
 import type { Budget } from '../../budget/budget.ts';
@@ -28,19 +28,25 @@ const narrowFrameBytes = 4 << 10;
 /** Under pressure, a large fetch waits only this long for records. */
 const fetchWaitMs = 500;
 export const frozenSenderMs = 2_000;
+/** Honest senders stall too, after lost packets or in a garbage collection. Their frames may keep this share of the budget. */
+const stalledShare = 1 / 8;
 const clientIdPosition = 10;
 
 export interface RequestingConnection extends ChargedConnection {
   /** The memory of its requests that have started and have no response. Only `RequestMemory` changes it. */
   waitingBytes: number;
-  readonly receivedBytes: number;
+  readonly assembler: BudgetHolder & { readonly pendingBytes: number };
   /** Infinity unless the broker waits for the rest of a frame. */
   readonly silentSince: number;
+  /** True if its sender has stalled, and may still be waiting to send dropped packets again. It costs system calls. */
+  isBackingOff(now: number): boolean;
   /** Answers a fetch that has arrived before this time. */
   endWait(receivedBefore: number): void;
 }
 
 const roomOf = ({ kind }: AnyCost): Room => (kind === 'listing' ? 'plain' : kind);
+
+const heldBytesOf = (one: RequestingConnection): number => one.waitingBytes + one.assembler.pendingBytes;
 
 /** The replica id is at the end of a request, and it is the decoding that takes the memory. */
 export const isFollowerFetch = (frame: Uint8Array): boolean =>
@@ -59,7 +65,6 @@ export class RequestMemory {
   readonly #clock: Clock;
   readonly #checkSoon: () => void;
   readonly #usedBytes: Record<Room, number> = { write: 0, fetch: 0, commit: 0, plain: 0, urgent: 0 };
-  #runningBytes = 0;
   /** The memory of wide Produce requests. */
   #wideBytes = 0;
   #checkedAt = 0;
@@ -73,7 +78,7 @@ export class RequestMemory {
     this.#checkSoon = pressureChecks(tasks, () => this.#check());
     this.readSizes = new ReadSizes(budget);
     this.frames = new ReceiveBudget(connectionLimits.receiveBudgetBytes, smallRequestBytes, {
-      bytesMax: () => Math.max(budget.limit / 4, budget.limit - this.#runningBytes),
+      bytesMax: () => Math.max(budget.limit / 4, budget.limit - budget.used + this.frames.usedBytes),
       onChange: (bytes) => (bytes > 0 ? void budget.charge(bytes) : budget.release(-bytes)),
       isUrgent: isFollowerFetch,
       onShortage: () => {
@@ -83,15 +88,14 @@ export class RequestMemory {
     });
     budget.holderSources.add(() =>
       [...connections()]
-        .filter((one) => one.waitingBytes + one.receivedBytes > 0)
-        .map((one) => ({ client: one.clientKey, amount: one.waitingBytes + one.receivedBytes })),
+        .filter((one) => heldBytesOf(one) > 0)
+        .map((one) => ({ client: one.clientKey, amount: heldBytesOf(one) })),
     );
   }
 
   /** Negative `bytes` release the memory. */
   add(connection: RequestingConnection, cost: AnyCost, bytes: number, frameBytes: number = Infinity): void {
     connection.waitingBytes += bytes;
-    this.#runningBytes += bytes;
     this.#usedBytes[roomOf(cost)] += bytes;
     if (cost.kind === 'write' && Math.abs(bytes) > frameBytes + writeOverheadBytes) this.#wideBytes += bytes;
     if (bytes >= 0) return void this.#budget.charge(bytes);
@@ -129,18 +133,34 @@ export class RequestMemory {
     // After a pause of this process, the bytes of the clients are still in the kernel.
     const isOnTime = now - this.#checkedAt < 10 * pressureCheckMs;
     this.#checkedAt = now;
-    if (isOnTime && this.frames.isShort) this.#closeFrozen(now);
+    if (isOnTime) this.#passStalled(now);
     this.frames.wake();
     if (!this.frames.isShort) this.smallBuffer = undefined;
-    return this.frames.isShort;
+    return this.frames.isShort || this.frames.stalledBytes > 0;
   }
 
-  #closeFrozen(now: number): void {
-    const frozen = [...this.#connections()].filter(({ silentSince }) => now - silentSince >= frozenSenderMs);
+  /** Lets the other frames go on as if those of stalled senders were gone. Closes these senders only if they keep too much memory. */
+  #passStalled(now: number): void {
+    const { frames } = this;
+    const { limit } = this.#budget;
+    const stalled = [...this.#connections()].filter(({ silentSince }) => now - silentSince >= frozenSenderMs);
+    const stalledBytes = this.#frameBytesOf(stalled);
+    // Each frame that becomes the oldest may exceed the budget, so that must have an end.
+    const allowedBytes = frames.usedBytes > limit ? 0 : stalledShare * limit;
+    if (allowedBytes > 0) for (const { assembler } of stalled) frames.makeYoungest(assembler);
+    frames.stalledBytes = Math.min(stalledBytes, allowedBytes);
+    if (!frames.isShort || stalledBytes <= allowedBytes) return;
+    const frozen = stalled.filter((one) => !one.isBackingOff(now));
+    let excessBytes = this.#frameBytesOf(frozen) - allowedBytes;
     for (const connection of frozen.sort((a, b) => a.silentSince - b.silentSince)) {
-      if (!this.frames.isShort) return;
+      if (excessBytes <= 0 || !frames.isShort) return;
+      excessBytes -= frames.bytesOf(connection.assembler);
       this.#budget.note('closed', connection.clientKey);
       connection.closeFrozen('the client does not send the rest of its request, and its memory is needed');
     }
+  }
+
+  #frameBytesOf(connections: readonly RequestingConnection[]): number {
+    return connections.reduce((sum, { assembler }) => sum + this.frames.bytesOf(assembler), 0);
   }
 }

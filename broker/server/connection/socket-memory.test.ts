@@ -18,6 +18,7 @@ class FakeSocket implements ReceiveQueue, ReceiveQueueState {
   readonly roundTripMs: number;
   segmentBytes = 1_460;
   queuedBytes = 0;
+  sinceDropMs = 0;
   sizeBytes: number | 'released' = 0;
   isPaused = false;
   isFollower = false;
@@ -126,6 +127,22 @@ test('near producers make room for a far one in small steps', () => {
   assert.deepEqual(bench.budget.largest(1), [{ client: clientKey('100 ms'), amount: sumOf(far) }]);
 });
 
+test('a queue does not shrink while its client may send more than would fit, but at once when it is full', () => {
+  const bench = new Bench();
+  const sockets = bench.open(1, 100);
+  const first = sockets[0]!;
+  bench.send(sockets, 10);
+  bench.send(bench.open(3, 100), 10);
+  first.queuedBytes = limit / 4;
+  bench.send(sockets, 5);
+  first.isPaused = true;
+  bench.sweepAfter(100);
+  assert.equal(first.sizeBytes, limit / 2);
+  first.queuedBytes = limit / 2;
+  bench.sweepAfter(100);
+  assert.equal(first.sizeBytes, limit / 8);
+});
+
 test('a producer that has become quiet keeps its size until another one needs it', () => {
   const bench = new Bench();
   const first = bench.open(1, 100);
@@ -178,7 +195,8 @@ test('a queue on loopback keeps room for its large segments', () => {
   const sockets = bench.open(1_000);
   for (const socket of sockets) socket.segmentBytes = 65_483;
   bench.send(sockets, 10);
-  assert.equal(sumOf(sockets), 1_000 * 128 * kib);
+  const sizes = sockets.map(({ sizeBytes }) => Number(sizeBytes));
+  assert.ok(Math.min(...sizes) === 128 * kib && Math.max(...sizes) <= 1.2 * 128 * kib);
 });
 
 test('the kernel sizes the queue of a follower', () => {

@@ -27,6 +27,8 @@ const bytesPerRoundTripMs = 4 << 20;
 const growthLevel = 0.6;
 /** A queue may exceed its share by this factor, so that small changes of the shares resize nothing. */
 const tolerance = 1.2;
+/** From about this part of its size on, the kernel closes the window of a queue. */
+const fullLevel = 0.9;
 
 export interface SocketOwner {
   readonly isFollower: boolean;
@@ -96,7 +98,9 @@ export class SocketMemory {
       this.#charge(socket, isQuiet ? quietWeight : Math.max(1, socket.weight), queuedBytes);
       if (socket.weight === 0) continue;
       const { sizeBytes } = socket;
-      this.#shrink(socket, this.#shareOf(socket, segmentBytes), isQuiet ? 0 : sizeBytes);
+      const isFull = queuedBytes >= fullLevel * sizeBytes;
+      if (isQuiet || isFull || this.#budget.room === 0)
+        this.#shrink(socket, this.#shareOf(socket, segmentBytes), 0);
       // A step of the former size could take a minute now.
       if (socket.sizeBytes < sizeBytes) this.#awaitStep(socket);
       this.#charge(socket, socket.weight, queuedBytes);
@@ -118,8 +122,8 @@ export class SocketMemory {
     if (isBusy) this.#charge(socket, weight, queuedBytes);
     if (socket.weight > 0) {
       const share = this.#shareOf(socket, segmentBytes);
-      // A small step leaves room for the bytes that the client was already allowed to send.
-      this.#shrink(socket, share, 0.75 * socket.sizeBytes);
+      // The client may already send half of the size, and its packets have an overhead.
+      this.#shrink(socket, share, queuedBytes + 0.75 * socket.sizeBytes);
       if (isBusy) this.#grow(socket, share);
       this.#charge(socket, socket.weight, queuedBytes);
     }
@@ -146,11 +150,11 @@ export class SocketMemory {
     if (bytes > 1.1 * sizeBytes) socket.sizeBytes = queue.resize(bytes);
   }
 
-  /** The kernel drops what no longer fits, and the client must send it again. So only a full budget goes below `gentleBytes`. */
-  #shrink(socket: SizedSocket, share: number, gentleBytes: number): void {
+  /** The kernel drops what no longer fits, and the client then backs off. So `promisedBytes` stay. */
+  #shrink(socket: SizedSocket, share: number, promisedBytes: number): void {
     const { used, limit } = this.#budget;
     if (used <= limit / 2 || socket.sizeBytes <= tolerance * share) return;
-    const bytes = used > limit ? share : Math.max(share, gentleBytes);
+    const bytes = Math.max(share, promisedBytes);
     if (bytes < socket.sizeBytes) socket.sizeBytes = socket.queue.resize(bytes);
     if (used > limit) this.#budget.note('slowed', socket.owner.memory.clientKey);
   }

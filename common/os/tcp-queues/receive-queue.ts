@@ -11,8 +11,9 @@ const SOCK_RCVBUF_LOCK = 2;
 const SOL_TCP = 6;
 const TCP_WINDOW_CLAMP = 10;
 const TCP_INFO = 11;
-/** Positions of `tcpi_advmss` and `tcpi_min_rtt` in `struct tcp_info`, in words. */
-const inInfo = { segmentBytes: 21, roundTripUs: 37 } as const;
+/** Positions of `tcpi_last_data_recv`, `tcpi_advmss` and `tcpi_min_rtt` in `struct tcp_info`, in words. */
+const inInfo = { sinceBytesMs: 13, segmentBytes: 21, roundTripUs: 37 } as const;
+const SK_MEMINFO_DROPS = 8;
 const unknownRoundTrip = 2 ** 32 - 1;
 /** The usual `net.core.rmem_max`, which caps SO_RCVBUF. */
 const usualWindowMax = 212_992;
@@ -45,13 +46,16 @@ class LinuxReceiveQueue implements ReceiveQueue {
   }
 
   measure(): ReceiveQueueState {
-    const queuedBytes = this.#get(SO_MEMINFO);
+    const memory = this.#calls.getOption(this.#socket.openDescriptor(), SOL_SOCKET, SO_MEMINFO);
+    const queuedBytes = memory?.[0] ?? 0;
+    const hasDropped = (memory?.[SK_MEMINFO_DROPS] ?? 0) > 0;
     const info = this.#calls.getOption(this.#socket.openDescriptor(), SOL_TCP, TCP_INFO);
     const roundTripUs = info?.[inInfo.roundTripUs] ?? unknownRoundTrip;
     return {
       queuedBytes,
       segmentBytes: info?.[inInfo.segmentBytes] ?? 0,
       roundTripMs: roundTripUs === unknownRoundTrip ? 0 : roundTripUs / 1000,
+      sinceDropMs: hasDropped ? (info?.[inInfo.sinceBytesMs] ?? 0) : 0,
     };
   }
 

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import net from 'node:net';
 import { release } from 'node:os';
 import { test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import tls from 'node:tls';
 import { Budget } from '../../../broker/budget/budget.ts';
 import { clientKey } from '../../../broker/budget/client-key.ts';
@@ -96,6 +97,22 @@ for (const hasTls of [false, true])
     }
     await until('all bytes have arrived', haveAll(payload.length));
   });
+
+test('a queue tells since when it drops packets', { skip }, async (context) => {
+  const { port, receivers } = await listen(context, new TcpNetwork(), () => 1);
+  const socket = net.connect(port, '127.0.0.1');
+  socket.write('a');
+  await until('the pause', () => receivers[0]?.receivedBytes === 1);
+  const queue = receivers[0]!.stream.receiveQueue!()!;
+  await sleep(50);
+  assert.equal(queue.measure().sinceDropMs, 0);
+  // The first window is already promised, and no longer fits.
+  queue.resize(4 << 10);
+  const sentAtMs = performance.now();
+  send(context, socket);
+  await until('the drops last', () => queue.measure().sinceDropMs >= 100);
+  assert.ok(queue.measure().sinceDropMs < performance.now() - sentAtMs + 20);
+});
 
 test('a queue grows to megabytes, and shrinks again', { skip }, async (context) => {
   const { port, receivers } = await listen(context, new TcpNetwork(), () => 1);

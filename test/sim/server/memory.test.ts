@@ -181,6 +181,22 @@ story(
 
 story(
   'requests',
+  'a producer that stalls beside an overload is not closed, and its record is stored',
+  async (bench, budget) => {
+    const frame = frameOf(produceApi, 9, produceOf('large', batch));
+    const stalled = await bench.open(frame.subarray(0, 100_000));
+    bench.cluster.machine(2).pause();
+    await bench.openMany(20, Buffer.concat([frame, frame]));
+    await bench.world.sleep(1.5 * frozenSenderMs);
+    bench.cluster.machine(2).resume();
+    stalled.send(frame.subarray(100_000));
+    await bench.world.sleep(3_000);
+    assert.deepEqual([budget.measures.closed, await bench.good.highWatermark('large')], [0, 46]);
+  },
+);
+
+story(
+  'requests',
   'pipelined Produce requests wait beside a stalled follower, and all are stored',
   async (bench) => {
     const frame = frameOf(produceApi, 9, produceOf('large', batch));

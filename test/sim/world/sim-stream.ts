@@ -206,6 +206,7 @@ export class SimStream implements Stream {
         queuedBytes: this.#arrived.reduce((sum, { length }) => sum + length, 0),
         segmentBytes: 1_460,
         roundTripMs: 0,
+        sinceDropMs: 0,
       }),
       resize: (bytes) => setWindow(Math.floor(bytes)),
       release: () => void setWindow(this.#wire.windowBytes),

@@ -96,7 +96,8 @@ export function setUp(limit: number): AdmissionBench {
   });
   const budget = new Budget(() => limit);
   const tasks = new Tasks(endpoint, 'checks');
-  const requests = new RequestMemory(budget, () => [], endpoint.clock, tasks);
+  const connections = () => endpoint.open.values().map(({ memory }) => memory);
+  const requests = new RequestMemory(budget, connections, endpoint.clock, tasks);
   const admission = new AdmissionQueue(requests, new DiskShare(disk), tasks);
   Object.assign(endpoint.services, { requests, admission, budget: requests.frames });
   return { endpoint, budget, started, disk, admission };

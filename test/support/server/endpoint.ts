@@ -149,6 +149,7 @@ export class Endpoint {
   readonly budget: ReceiveBudget;
   readonly writers: WriterPool = new WriterPool(16384, 64);
   readonly services: ConnectionServices;
+  readonly open: Set<Connection> = new Set();
   readonly gone: Connection[] = [];
   #nextId = 1;
 
@@ -185,8 +186,12 @@ export class Endpoint {
       listenerName: 'PLAINTEXT',
       stream,
       services: this.services,
-      onGone: (gone) => this.gone.push(gone),
+      onGone: (gone) => {
+        this.open.delete(gone);
+        this.gone.push(gone);
+      },
     });
+    this.open.add(connection);
     stream.handler = connection;
     return { stream, connection };
   }
