@@ -7,8 +7,10 @@ import { type Guest, guestPatienceMs, quoted } from './guest.ts';
 export const podGroup = '/sys/fs/cgroup/pod';
 export const brokerGroup: string = `${podGroup}/broker`;
 
-/** From `memory.stat`, `memory.events` and `memory.peak`. Sizes are in bytes. */
-export type GroupMemory = Readonly<Record<'anon' | 'sock' | 'kernel' | 'oom_kill' | 'peak', number>>;
+/** From `memory.stat` and `memory.events`. Sizes are in bytes. */
+export type GroupMemory = Readonly<
+  Record<'anon' | 'sock' | 'kernel' | 'file_dirty' | 'file_writeback' | 'oom_kill', number>
+>;
 
 export class GuestBroker {
   readonly bootstrap: string;
@@ -19,17 +21,13 @@ export class GuestBroker {
     this.bootstrap = `${guest.address}:9092`;
   }
 
-  static async start(
-    guest: Guest,
-    limitMiB: number,
-    limitedGroup: string = brokerGroup,
-  ): Promise<GuestBroker> {
+  static async start(guest: Guest, limitMiB: number): Promise<GuestBroker> {
     const broker = new GuestBroker(guest);
     const addresses = `--listener ${broker.bootstrap} --admin ${guest.address}:9644`;
     await guest.run(`
       mkdir -p ${brokerGroup}
       echo +memory +io > ${podGroup}/cgroup.subtree_control
-      echo ${limitMiB}M > ${limitedGroup}/memory.max
+      echo ${limitMiB}M > ${brokerGroup}/memory.max
       echo $$ > ${brokerGroup}/cgroup.procs
       true > /run/broker.out
       export CAUDAL_CODE_COPIES=/mnt/code NODE_COMPILE_CACHE=/mnt/code-cache TMPDIR=/mnt
@@ -47,10 +45,21 @@ export class GuestBroker {
     return this.#guest.run('tail -n 25 /run/broker.log');
   }
 
+  /** A broker that has run for a while is at its limit too. The kernel cannot reclaim memory while a packet arrives, and drops it. */
+  async fillPageCache(): Promise<void> {
+    await this.#guest.run(`
+      echo $$ > ${brokerGroup}/cgroup.procs
+      truncate -s $(cat ${brokerGroup}/memory.max) /mnt/hole
+      cat /mnt/hole > /dev/null`);
+  }
+
+  /** The packets that found no room in a receive queue, since the boot. */
+  async droppedPackets(): Promise<number> {
+    return Number(/TCPRcvQDrop +(\d+)/.exec(await this.#guest.run('nstat -asz TcpExtTCPRcvQDrop'))![1]);
+  }
+
   async memory(): Promise<GroupMemory> {
-    const text = await this.#guest.run(
-      `cd ${brokerGroup}; read peak < memory.peak; echo peak $peak; exec cat memory.stat memory.events`,
-    );
+    const text = await this.#guest.run(`cd ${brokerGroup}; exec cat memory.stat memory.events`);
     const pairs = Array.from(text.matchAll(/^(\w+) (\d+)$/gm), ([, name, value]) => [name, Number(value)]);
     return Object.fromEntries(pairs) as GroupMemory;
   }
@@ -60,14 +69,5 @@ export class GuestBroker {
     const text = await (await fetch(`http://${this.#guest.address}:9644/metrics`)).text();
     const line = text.split('\n').find((one) => one.startsWith(`${series} `));
     return Number(line?.slice(series.length));
-  }
-
-  /** Kills it, and deletes its data and its cgroups. */
-  async remove(): Promise<void> {
-    await this.#guest.run(`
-      echo 1 > ${podGroup}/cgroup.kill
-      while grep -q 'populated 1' ${podGroup}/cgroup.events; do sleep 0.2; done
-      rm -rf /mnt/data
-      rmdir ${brokerGroup} ${podGroup}`);
   }
 }
