@@ -43,12 +43,11 @@ export const weights: readonly (readonly [Weight, readonly string[]])[] = [
     [
       'test/clients/cluster/**/!(features|kafka-cluster|zones).test.ts',
       'test/clients/{sickness,accidents}/*.test.ts',
-      'test/clients/mirror/move.test.ts',
       'test/clients/{mirror,ecosystem/flink}/*.long.test.ts',
-      'test/clients/conformance/{matrix,cluster-matrix}.test.ts',
-      'test/clients/share/{cluster,mixed-cluster}.test.ts',
+      'test/clients/conformance/{matrix,cluster-matrix.long}.test.ts',
+      'test/clients/share/{cluster,mixed-cluster.long}.test.ts',
       'test/clients/{chaos/kill,groups/kill,transactions/exactly-once,releases/rolling}.test.ts',
-      'test/kubernetes/operator/any-order.test.ts',
+      'test/kubernetes/operator/any-order.long.test.ts',
     ],
   ],
 ];

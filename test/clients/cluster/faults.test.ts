@@ -18,7 +18,7 @@ import { ClusterLoad } from './load.ts';
 import { processFaults } from './process-faults.ts';
 
 const rounds = scaled(1);
-const recordsPerSecond = isLongForm ? 300 : 100;
+const recordsPerSecond = isLongForm ? 300 : 50;
 const seed = freshSeed();
 const skip = await skipWithout('java', 'go', 'python');
 

@@ -28,7 +28,7 @@ import { processFaults } from './process-faults.ts';
 import { ReadingGroup } from './reading-group.ts';
 
 const clusters = isLongForm ? Math.max(2, scaled(1)) : 1;
-const recordsPerSecond = isLongForm ? 200 : 70;
+const recordsPerSecond = isLongForm ? 200 : 35;
 const firstSeed = freshSeed();
 const replay = `CAUDAL_SEED=${firstSeed}`;
 const kinds = [

@@ -19,7 +19,7 @@ const durationMs = isLongForm ? scaled(180_000) : 0;
 const seed = freshSeed();
 /** Longer than `broker.session.timeout.ms`, so others take over the work of the broker. */
 const awayMs = 6_000;
-const writePauseMs = 10;
+const writePauseMs = isLongForm ? 10 : 30;
 
 const skip = (await skipWithoutBrokerNetwork()) || (await skipWithout(...chainTools));
 

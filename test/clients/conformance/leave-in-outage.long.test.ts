@@ -1,5 +1,5 @@
 /**
- * A member of each client leaves its group while the coordinator is down. cluster-matrix.test.ts meets this moment only by chance, so a
+ * A member of each client leaves its group while the coordinator is down. cluster-matrix.long.test.ts meets this moment only by chance, so a
  * driver that hangs or fails in it would make that file unstable. `CAUDAL_PEER=kafka` runs the same test on Apache Kafka.
  */
 import assert from 'node:assert/strict';

@@ -189,6 +189,9 @@ describe('distributed', { skip }, () => {
     await second.untilRunning(connectors, [second]);
   });
 
+  // Each of the other tests starts a further worker.
+  if (!isLongForm) return;
+
   test('after compaction, the topics still have everything that a new worker needs', async () => {
     const second = workers[1]!;
     const offsetRecords = async (): Promise<number> => {

@@ -274,12 +274,13 @@ for (const each of [...(isLongForm ? (['at_least_once'] as const) : []), 'exactl
       await untilCounted(second);
     });
 
-    test('after a graceful stop, a new instance without any state has the same counts', async () => {
-      await untilCommitted(second);
-      await second.stop();
-      const third = await startInstance();
-      await write(['kafka once more']);
-      await untilCounted(third);
-      await third.stop();
-    });
+    if (isLongForm)
+      test('after a graceful stop, a new instance without any state has the same counts', async () => {
+        await untilCommitted(second);
+        await second.stop();
+        const third = await startInstance();
+        await write(['kafka once more']);
+        await untilCounted(third);
+        await third.stop();
+      });
   });

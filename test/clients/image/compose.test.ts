@@ -26,10 +26,14 @@ interface Style {
   readonly logged?: RegExp;
 }
 
-const styles: readonly Style[] = [
+/** In CI, scripts.test.ts and testcontainers.test.ts start the image in the ways of Apache and Confluent. */
+const longStyles: readonly Style[] = [
   { file: 'compose/apache.yaml', data: '.', records: ['first'] },
-  ...(isLongForm ? [{ file: 'compose/confluent.yaml', data: '.', records: ['first'] }] : []),
+  { file: 'compose/confluent.yaml', data: '.', records: ['first'] },
   { file: 'compose/confluent-zookeeper.yaml', data: 'data', records: ['first'], logged: /zookeeper/i },
+];
+const styles: readonly Style[] = [
+  ...(isLongForm ? longStyles : []),
   { file: 'compose/bitnami.yaml', data: 'kafka/data', records: ['first'] },
   { file: '../../../examples/compose.yaml', data: '.', records: [] },
 ];

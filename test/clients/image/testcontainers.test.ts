@@ -1,5 +1,6 @@
 /**
  * The unmodified Kafka modules of Testcontainers for Node, Java, Python and Go start the image, and kcat sends a record through it.
+ * CI has the modules for Java and Node.
  *
  * Each language has a program in testcontainers/. Its arguments are the image and a mode. It prints `bootstrap HOST:PORT` when its
  * module says that the broker has started, and removes the container when its standard input ends.
@@ -71,6 +72,8 @@ const installers = {
   },
 };
 
+const languages = isLongForm ? (['node', 'java', 'python', 'go'] as const) : (['node', 'java'] as const);
+
 /** Runs `use` while the program has a broker. */
 async function withBroker(
   [command, ...args]: Program,
@@ -127,7 +130,7 @@ suite('Testcontainers', { skip, timeout: imageTimeoutMs }, () => {
   let folder: string;
 
   before(async () => {
-    for (const [language, install] of Object.entries(installers)) programs.set(language, await install());
+    for (const language of languages) programs.set(language, await installers[language]());
     folder = await temporaryFolder('testcontainers');
     engine = await engineWithImage();
     await docker(['tag', testImage, kraftImage]);
@@ -145,10 +148,10 @@ suite('Testcontainers', { skip, timeout: imageTimeoutMs }, () => {
       ? ([
           ['java', 'zookeeper', testImage],
           ['java', 'kraft', kraftImage],
+          ['python', 'zookeeper', testImage],
+          ['python', 'kraft', kraftImage],
         ] as const)
       : []),
-    ['python', 'zookeeper', testImage],
-    ['python', 'kraft', kraftImage],
   ] as const)
     test(`the module for ${language} starts a broker that serves, in the mode ${mode}`, () =>
       withBroker([...programs.get(language)!, image, mode], assertServes));
@@ -156,8 +159,9 @@ suite('Testcontainers', { skip, timeout: imageTimeoutMs }, () => {
   test('the module for node starts a broker that serves', () =>
     withBroker([...programs.get('node')!, testImage, 'zookeeper'], assertServesSoon));
 
-  test('the module for go starts a broker that serves', () =>
-    withBroker([...programs.get('go')!, testImage], assertServes));
+  if (isLongForm)
+    test('the module for go starts a broker that serves', () =>
+      withBroker([...programs.get('go')!, testImage], assertServes));
 
   for (const [mode, image] of [
     ...(isLongForm ? ([['zookeeper', testImage]] as const) : []),

@@ -1,6 +1,6 @@
 /**
  * Groups of Java, librdkafka and franz-go move to Caudal. Some new members wait for longer than their session and request timeouts. In CI,
- * move.test.ts moves a group.
+ * group-move.test.ts moves a group.
  */
 import { test } from 'node:test';
 import { skipWithout } from '../../support/toolchain.ts';
@@ -10,10 +10,6 @@ import { assertGroupsMove } from './group-move.ts';
 const skip = await skipWithout('java', 'python', 'go');
 const clients = [java, confluent, franz];
 const staysMs = 70_000;
-
-test('a group of Java consumers moves from Kafka 2.8.2, and reads each record once', { skip }, (t) =>
-  assertGroupsMove(t, { source: '2.8.2', clients: [java], protocol: 'classic', staysMs: 0 }),
-);
 
 // The Java client of Kafka 4 needs brokers from 2.1 on.
 test('groups of librdkafka and franz-go move from Kafka 2.0.1', { skip }, (t) =>

@@ -1,4 +1,4 @@
-// A company moves its applications from Apache Kafka to Caudal, while brokers of both clusters are killed in each step.
+// A company moves its applications from Apache Kafka to Caudal, while brokers of both clusters are killed.
 
 import { test } from 'node:test';
 import { skipWithout } from '../../support/toolchain.ts';
@@ -26,4 +26,23 @@ test('applications move from Kafka 4.4 with KRaft, and no record is lost or doub
       'work on': [caudalController],
     },
   }),
+);
+
+test(
+  'applications move from Kafka 3.9.1 under load and kills, and no record is lost or doubled',
+  { skip },
+  (context) =>
+    assertCompanyMoves(context, {
+      source: '3.9.1',
+      recordsPerSecond: 20,
+      groupProtocol: 'classic',
+      keepsStateFolder: false,
+      kills: {
+        'move group': [
+          { cluster: 'source', role: 'controller', staysAway: true },
+          { cluster: 'caudal', role: { leaderOf: 'orders' } },
+        ],
+        'promote rest': [{ cluster: 'caudal', role: 'controller', duringPromotionOf: 'orders' }],
+      },
+    }),
 );

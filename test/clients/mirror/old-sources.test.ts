@@ -26,6 +26,7 @@ import {
 } from '../../../common/protocol/generated/alter-partition-reassignments.ts';
 import { batchMagic } from '../../../common/protocol/record-batch.ts';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
+import { isLongForm } from '../../support/length.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import {
@@ -220,36 +221,38 @@ async function assertPromotes(source: OldSource, name: string, resetOffset: numb
   );
 }
 
-test('a mirror copies the transactions, gaps and log starts of Kafka 2.0.1, and finds its end', {
-  skip,
-}, async (context) => {
-  const source = await start(context, '2.0.1');
-  const { writer } = source;
-  await writer.createTopic('payments', unexpiring());
-  await writer.createTopic('again', unexpiring());
-  await writer.createTopic('trimmed', unexpiring({ partitions: 2 }));
-  await writer.createTopic('compacted', unexpiring({ configs: compacted }));
-  await (await writer.begin('first', 'payments', numberedRecords(0, 3)))('abort');
-  const endSecond = await writer.begin('second', 'payments', numberedRecords(3, 5));
-  await writer.append('again', numberedRecords(0, 3));
-  for (const from of [0, 5]) await writer.append('trimmed', numberedRecords(from, from + 5));
-  await source.deleteBefore('trimmed', 7);
-  await source.fillCompacted('compacted');
-  await source.createMirror();
-  await endSecond('commit');
-  await source.untilEqual();
+// In CI, test/sim/mirror/copy has these cases, and sources.test.ts reads from this version.
+if (isLongForm)
+  test('a mirror copies the transactions, gaps and log starts of Kafka 2.0.1, and finds its end', {
+    skip,
+  }, async (context) => {
+    const source = await start(context, '2.0.1');
+    const { writer } = source;
+    await writer.createTopic('payments', unexpiring());
+    await writer.createTopic('again', unexpiring());
+    await writer.createTopic('trimmed', unexpiring({ partitions: 2 }));
+    await writer.createTopic('compacted', unexpiring({ configs: compacted }));
+    await (await writer.begin('first', 'payments', numberedRecords(0, 3)))('abort');
+    const endSecond = await writer.begin('second', 'payments', numberedRecords(3, 5));
+    await writer.append('again', numberedRecords(0, 3));
+    for (const from of [0, 5]) await writer.append('trimmed', numberedRecords(from, from + 5));
+    await source.deleteBefore('trimmed', 7);
+    await source.fillCompacted('compacted');
+    await source.createMirror();
+    await endSecond('commit');
+    await source.untilEqual();
 
-  await source.deleteBefore('trimmed', 10);
-  await source.untilEqual();
-  await source.caudal.kill();
-  await (await writer.begin('first', 'payments', numberedRecords(5, 6)))('commit');
-  await writer.append('trimmed', numberedRecords(10, 12));
-  await source.caudal.start();
-  await source.untilEqual();
-  await assertFindsRecreatedTopic(source);
+    await source.deleteBefore('trimmed', 10);
+    await source.untilEqual();
+    await source.caudal.kill();
+    await (await writer.begin('first', 'payments', numberedRecords(5, 6)))('commit');
+    await writer.append('trimmed', numberedRecords(10, 12));
+    await source.caudal.start();
+    await source.untilEqual();
+    await assertFindsRecreatedTopic(source);
 
-  await assertPromotes(source, 'payments', 9);
-});
+    await assertPromotes(source, 'payments', 9);
+  });
 
 test('a mirror converts the formats 0 and 1 of Kafka 2.8.2 with each codec, and follows its restart', {
   skip,

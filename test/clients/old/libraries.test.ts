@@ -170,14 +170,15 @@ async function rebalances(client: OldClient): Promise<void> {
   assert.deepEqual(read().toSorted(byPlace), inFormat(client.format, await fixture.readWithKcat(topic)));
 }
 
-/** Each start of a Java driver costs a JVM. So in CI, these write and read each codec, and the oldest and the newest Java client do the rest. */
+/** Each start of a Java driver costs a JVM. So in CI, these write one codec and read all, and the oldest and the newest Java client do the rest. */
 const betweenVersions: ReadonlySet<string> = new Set(isLongForm ? [] : ['java-0.9.0.1', 'java-0.10.0.1']);
 
 describe('old client libraries', { skip, concurrency: 2 }, () => {
   for (const client of oldClients) {
     describe(client.name, { concurrency: 1 }, () => {
-      test('writes with each of its codecs, and a current client reads the records', () =>
-        writesEachCodec(client));
+      const written = betweenVersions.has(client.name) ? client.codecs.slice(-1) : client.codecs;
+      test(`writes with ${written.join(', ')}, and a current client reads the records`, () =>
+        writesEachCodec({ ...client, codecs: written }));
       test('reads records with headers in each of its codecs, from the middle of a batch', () =>
         readsEachCodec(client));
       if (betweenVersions.has(client.name)) return;

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { after, before, suite, test } from 'node:test';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { isLongForm } from '../../support/length.ts';
 import { longWaitMs, patienceMs } from '../../support/patience.ts';
 import { kcat as runKcat } from '../../support/programs/kcat.ts';
 import { OfficialTools, type ToolName } from '../../support/programs/official-tools.ts';
@@ -196,28 +197,29 @@ suite('tiered topics', { skip }, () => {
     }
   });
 
-  test('a share group reads the committed records from the bucket', async (context) => {
-    const configs = 'share.auto.offset.reset=earliest,share.isolation.level=read_committed';
-    await tool('configs', `--alter --entity-type groups --entity-name queue --add-config ${configs}`);
-    const driver = await ShareDriver.start(world.cluster.bootstrap);
-    context.after(() => driver.close());
-    const consumer = await new Queue(driver, 'queue', 'orders').consumer();
-    const values = new Map<number, string | null>();
-    const confirmed = new Set<number>();
-    // The leader may move during the read. Records in flight then come again, but a record with a confirmed acceptance must not.
-    while (values.size < committedOrders.length) {
-      const records = await consumer.next();
-      for (const { offset, value } of records) values.set(offset, value);
-      if (!(await consumer.acceptAll())) continue;
-      const repeated = records.map(({ offset }) => offset).filter((offset) => confirmed.has(offset));
-      await mustHold('no confirmed record is delivered again', () => assert.deepEqual(repeated, []));
-      for (const { offset } of records) confirmed.add(offset);
-    }
-    await consumer.close();
-    assert.ok(confirmed.size > 0, 'no acceptance was confirmed');
-    const inOrder = [...values].sort(([left], [right]) => left - right).map(([, value]) => value);
-    assert.deepEqual(inOrder, committedOrders);
-  });
+  if (isLongForm)
+    test('a share group reads the committed records from the bucket', async (context) => {
+      const configs = 'share.auto.offset.reset=earliest,share.isolation.level=read_committed';
+      await tool('configs', `--alter --entity-type groups --entity-name queue --add-config ${configs}`);
+      const driver = await ShareDriver.start(world.cluster.bootstrap);
+      context.after(() => driver.close());
+      const consumer = await new Queue(driver, 'queue', 'orders').consumer();
+      const values = new Map<number, string | null>();
+      const confirmed = new Set<number>();
+      // The leader may move during the read. Records in flight then come again, but a record with a confirmed acceptance must not.
+      while (values.size < committedOrders.length) {
+        const records = await consumer.next();
+        for (const { offset, value } of records) values.set(offset, value);
+        if (!(await consumer.acceptAll())) continue;
+        const repeated = records.map(({ offset }) => offset).filter((offset) => confirmed.has(offset));
+        await mustHold('no confirmed record is delivered again', () => assert.deepEqual(repeated, []));
+        for (const { offset } of records) confirmed.add(offset);
+      }
+      await consumer.close();
+      assert.ok(confirmed.size > 0, 'no acceptance was confirmed');
+      const inOrder = [...values].sort(([left], [right]) => left - right).map(([, value]) => value);
+      assert.deepEqual(inOrder, committedOrders);
+    });
 
   test("Kafka's tools make a topic tiered, and show its offsets", async () => {
     await createTopic('events', '--config segment.bytes=1048576');

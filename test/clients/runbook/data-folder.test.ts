@@ -7,6 +7,7 @@ import type { TestContext } from 'node:test';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { skipWithoutJava } from '../conformance/fixture.ts';
 import { type CaudalPeer, caudalPeer, startCaudal } from '../../support/caudal.ts';
+import { isLongForm } from '../../support/length.ts';
 import { startPeer } from '../../support/peer.ts';
 import { removeFolder } from '../../support/process.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
@@ -328,23 +329,25 @@ scenario('Backup', async (page, context) => {
   assert.deepEqual(await valuesOf(broker, 'saved'), ['a']);
 });
 
-scenario(
-  'A folder of Apache Kafka',
-  async (page, context) => {
-    const source = await newPath(context);
-    const kafka = await startPeer({ dataFolder: source }, 'kafka');
-    context.after(() => kafka.remove());
-    const client = await WireClient.connect(kafka.bootstrap);
-    await client.createTopic('old');
-    await client.append('old', batchOf([record('from Kafka')]));
-    await client.close();
-    await kafka.stop();
-    assert.match(await refusal(source), /belongs to Apache Kafka/);
-    const target = await caudalPeer({ settings, program: inImage() });
-    context.after(() => target.remove());
-    await page.run(target, 'caudal import-kafka-logs SOURCE --data-dir DATA', { SOURCE: source });
-    await target.start();
-    assert.deepEqual(await valuesOf(target, 'old'), ['from Kafka']);
-  },
-  withoutJava,
-);
+// In CI, test/clients/conformance/kafka-import.test.ts runs the same command.
+if (isLongForm)
+  scenario(
+    'A folder of Apache Kafka',
+    async (page, context) => {
+      const source = await newPath(context);
+      const kafka = await startPeer({ dataFolder: source }, 'kafka');
+      context.after(() => kafka.remove());
+      const client = await WireClient.connect(kafka.bootstrap);
+      await client.createTopic('old');
+      await client.append('old', batchOf([record('from Kafka')]));
+      await client.close();
+      await kafka.stop();
+      assert.match(await refusal(source), /belongs to Apache Kafka/);
+      const target = await caudalPeer({ settings, program: inImage() });
+      context.after(() => target.remove());
+      await page.run(target, 'caudal import-kafka-logs SOURCE --data-dir DATA', { SOURCE: source });
+      await target.start();
+      assert.deepEqual(await valuesOf(target, 'old'), ['from Kafka']);
+    },
+    withoutJava,
+  );

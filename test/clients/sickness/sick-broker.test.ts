@@ -1,6 +1,7 @@
 /**
  * One of three real brokers is sick, while librdkafka writes. All partitions take writes while the sickness lasts, the
  * status names the broker and the cause, and the broker returns by itself. The benchmark measures the pauses.
+ * CI has one sickness each of the disk, the network and the clock. test/sim/sickness simulates the others.
  */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
@@ -62,12 +63,12 @@ describe('one sick broker of three', { skip: await skipWithoutSickMachines() }, 
     });
   }
 
-  testDemotion('has a slow disk', slowDisk, 'slow-disk');
+  if (isLongForm) testDemotion('has a slow disk', slowDisk, 'slow-disk');
   testDemotion('has a stalled disk', stalledDisk, 'stalled-disk');
   testDemotion('is not reached by its followers', unreachable, 'unreachable');
   if (isLongForm) testDemotion('is not reached after a restart', unreachableAfterRestart, 'unreachable');
 
-  for (const sickness of isLongForm ? [badLink, lossyLinks, narrowLinks] : [badLink])
+  for (const sickness of isLongForm ? [badLink, lossyLinks, narrowLinks] : [])
     test(`${sickness.name}: writes stop waiting for some replica, and go on`, async () => {
       const id = await cluster.controllerId();
       await sickness(cluster, id);
@@ -82,7 +83,7 @@ describe('one sick broker of three', { skip: await skipWithoutSickMachines() }, 
       await recover();
     });
 
-  for (const sickness of [clockAhead, clockBehind])
+  for (const sickness of isLongForm ? [clockAhead, clockBehind] : [clockAhead])
     test(`${sickness.name}: the status names the broker, and writes go on`, async () => {
       const id = await cluster.controllerId();
       await sickness(cluster, id);

@@ -9,7 +9,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import { clusterAt } from '../../support/history/chaos-cluster.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { scaled } from '../../support/length.ts';
+import { isLongForm, scaled } from '../../support/length.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
@@ -79,10 +79,13 @@ async function assertProcessedOnce(kind: ProcessorKind, context: TestContext): P
   await client.close();
 }
 
-const skips = await Promise.all(processorKinds.map(({ tools }) => skipWithout(...tools)));
+/** In CI, test/clients/cluster/transaction-chain.test.ts has these clients. */
+const inChain = isLongForm ? [] : ['java', 'franz-go'];
+const kinds = processorKinds.filter(({ name }) => !inChain.includes(name));
+const skips = await Promise.all(kinds.map(({ tools }) => skipWithout(...tools)));
 
 // The clients mostly wait for sessions to expire. Each has its own broker, so that a kill finds it at work.
 describe(`each record is processed exactly once across ${kills} kills`, { concurrency: true }, () => {
-  for (const [at, kind] of processorKinds.entries())
+  for (const [at, kind] of kinds.entries())
     test(kind.name, { skip: skips[at]! }, (context) => assertProcessedOnce(kind, context));
 });

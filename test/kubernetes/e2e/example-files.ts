@@ -23,7 +23,11 @@ export function example(
 }
 
 /** The same for files that need several brokers of their own. Only the long form has their tests. */
-export const longExample: typeof example = (files, ...rest) => {
-  if (isLongForm) example(files, ...rest);
+export const longExample: typeof example = (files, ...rest) =>
+  longStory(files, () => example(files, ...rest));
+
+/** Only the long form defines this story. `files` are the examples that it applies. */
+export function longStory(files: readonly string[], define: () => void): void {
+  if (isLongForm) define();
   else for (const file of files) testedFiles.add(file);
-};
+}

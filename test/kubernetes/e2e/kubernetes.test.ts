@@ -2,7 +2,7 @@
  * Caudal on a real Kubernetes, from `helm install` until nothing is left, with the commands of docs/kubernetes/operator.md. In between, the stories
  * run, a few at a time. They share the cluster and the operator, which cost more than any story.
  *
- * The long form adds the stories whose features CI proves in other tests, with a real API server or with real brokers.
+ * The long form adds the stories whose features CI proves in other tests: with a real API server, with real brokers, or in test/sim/operator.
  */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { after, before, describe, test } from 'node:test';
 import { readAuditLog } from '../../support/kubernetes/audit-log.ts';
 import { isLongForm } from '../../support/length.ts';
 import { skipWithout } from '../../support/toolchain.ts';
-import { examplesFolder, fileOf, testedFiles } from './example-files.ts';
+import { examplesFolder, fileOf, longStory, testedFiles } from './example-files.ts';
 import { exampleImageArchive } from './example-image.ts';
 import { imageValues, type Kube } from './kube.ts';
 import { assertNotInstalled, inventory, removeAll } from './leftovers.ts';
@@ -81,8 +81,8 @@ describe('from installation to removal', { skip }, () => {
     describeBucket(shared);
     describeSecurity(shared);
     if (isLongForm) describeTutorial(shared);
-    describeMistakes(shared);
-    describeSingleSignOn(shared);
+    if (isLongForm) describeMistakes(shared);
+    longStory(['single-sign-on.yaml'], () => describeSingleSignOn(shared));
     describeFirstSteps(shared);
   });
 
@@ -96,9 +96,9 @@ describe('from installation to removal', { skip }, () => {
 
     describe('in separate namespaces', { concurrency: storiesAtOnce }, () => {
       if (isLongForm) describeSafety(shared);
-      describeRepair(shared);
+      if (isLongForm) describeRepair(shared);
       describeVolumes(shared);
-      describeEdge(shared);
+      if (isLongForm) describeEdge(shared);
       if (isLongForm) describeTeams(shared);
       describeBundle(shared);
     });

@@ -1,6 +1,6 @@
 /**
  * Clusters with a bucket on SeaweedFS, which runs in the network of the test cluster. Mistakes of one cluster become conditions. Then it
- * loses its volume, and returns from the bucket. At the same time, another cluster loses its whole namespace (from-git.ts).
+ * loses its volume, and returns from the bucket. In the long form, another cluster loses its whole namespace (from-git.ts).
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -11,6 +11,7 @@ import { type BrokerCluster, brokerClusters } from '../../../../operator/runtime
 import { secretWith } from '../../../../operator/runtime/secrets.ts';
 import { S3Server, testRegion } from '../../../support/programs/s3/s3-server.ts';
 import { seaweedFs, skipWithoutSeaweedFs } from '../../../support/programs/s3/seaweedfs.ts';
+import { longStory } from '../example-files.ts';
 import type { Kube } from '../kube.ts';
 import { brokers } from '../loaded-cluster.ts';
 import { OutsideClient } from '../outside-client.ts';
@@ -41,7 +42,7 @@ export function describeBucket(shared: StoryPlatform): void {
     after(() => server?.remove());
 
     describeOneBroker(shared, () => server);
-    describeFromGit(shared, () => server);
+    longStory(['from-git-staging.yaml'], () => describeFromGit(shared, () => server));
   });
 }
 

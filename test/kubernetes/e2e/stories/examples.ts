@@ -325,7 +325,7 @@ export function describeExamples(shared: StoryPlatform): void {
       );
     });
 
-    example(
+    longExample(
       ['mirror.yaml'],
       'the standby copies, and takes over when its source is gone',
       false,

@@ -17,7 +17,6 @@ import {
   consumerGroups,
 } from '../../../../operator/runtime/resources.ts';
 import { secretWith } from '../../../../operator/runtime/secrets.ts';
-import { isLongForm } from '../../../support/length.ts';
 import { removeFolder, temporaryFolder } from '../../../support/process.ts';
 import type { S3Server } from '../../../support/programs/s3/s3-server.ts';
 import { example, fileOf } from '../example-files.ts';
@@ -149,15 +148,13 @@ export function describeFromGit(shared: StoryPlatform, serverOf: () => S3Server)
       await assert.rejects(sendSecurely({ ...shop, secret }), /authentication failed/i);
     });
 
-    // In CI, bucket.ts runs this command for one broker.
-    if (isLongForm)
-      test('after the loss of all claims and pods, the command in the condition restores the three brokers', async () => {
-        await kube.kubectl(['delete', 'pvc,pod', '--selector', `caudal.dev/cluster=${clusterName}`]);
-        await restoreAsTold(kube);
-        await untilWhole(kube);
-        await sendSecurely(await clientOf('shop'), 'last');
-        assert.deepEqual(await readSecurely(await clientOf('billing'), 'billing', 'last'), thrice('last'));
-      });
+    test('after the loss of all claims and pods, the command in the condition restores the three brokers', async () => {
+      await kube.kubectl(['delete', 'pvc,pod', '--selector', `caudal.dev/cluster=${clusterName}`]);
+      await restoreAsTold(kube);
+      await untilWhole(kube);
+      await sendSecurely(await clientOf('shop'), 'last');
+      assert.deepEqual(await readSecurely(await clientOf('billing'), 'billing', 'last'), thrice('last'));
+    });
 
     example(['from-git-staging.yaml'], 'the API server accepts the clone', false, async () => {
       const args = ['create', '--dry-run=server', '--validate=strict', '-f', fileOf('from-git-staging.yaml')];

@@ -83,7 +83,7 @@ export function describeSecurity(shared: StoryPlatform): void {
       assert.deepEqual(await secretOf(kube, files), {});
     });
 
-    // The nodes have no image of Apache Kafka. test/clients/examples/connect.test.ts runs the worker of this file.
+    // The nodes have no image of Apache Kafka. test/clients/examples/connect.long.test.ts runs the worker of this file.
     example(['connect.yaml'], 'the API server accepts the objects of Kafka Connect', false, async () => {
       const accepted = await kube.kubectl(['apply', '--dry-run=server', '-f', fileOf('connect.yaml')]);
       assert.equal(accepted.match(/\/connect created/g)?.length, 4, accepted);

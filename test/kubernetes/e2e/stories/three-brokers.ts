@@ -1,6 +1,6 @@
 /**
- * Three brokers in three zones under load: one roll, one scaling, one lost node, and a backup that is restored. No send of a client with
- * default settings fails, and no acknowledged record is lost. The long form also loses a zone, and ../long/three-brokers.long.test.ts has more faults.
+ * Three brokers in three zones under load: one roll, and one lost node. No send of a client with default settings fails, and no acknowledged
+ * record is lost. The long form adds a scaling, the loss of a zone, and a backup that is restored. ../long/three-brokers.long.test.ts has more faults.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -9,8 +9,9 @@ import {
   brokerBackups,
   type BrokerCluster,
 } from '../../../../operator/runtime/resources.ts';
+import { isLongForm } from '../../../support/length.ts';
 import { skipWithout } from '../../../support/toolchain.ts';
-import { example, fileOf } from '../example-files.ts';
+import { fileOf, longExample } from '../example-files.ts';
 import { volumeSnapshotDefinition } from '../foreign-definitions.ts';
 import { laterImage } from '../image.ts';
 import type { Kube } from '../kube.ts';
@@ -51,29 +52,34 @@ export function describeThreeBrokers(shared: StoryPlatform): void {
       await kube.wait('jsonpath={.status.replicas}=3', 'topic/journal');
     });
 
-    example(['backup.yaml'], 'each volume gets a snapshot while clients write', skipElsewhere, async () => {
-      const definition = await volumeSnapshotDefinition();
-      await kube.kubectl(['create', '-f', definition]);
-      await kube.wait('condition=Established', '-f', definition);
-      acknowledgedByBackup = cluster.load.acknowledgedUntil();
-      await kube.kubectl(['apply', '-f', fileOf('backup.yaml')]);
-      // The test is the storage system, and may be slow.
-      await kube.patch(`brokerbackup/${backup}`, { withinSeconds: 600 });
-      const { status } = await kube.until<BrokerBackup>(
-        brokerBackups,
-        backup,
-        (found) => found.status?.volumes?.length === 3,
-      );
-      for (const { broker, snapshot } of status?.volumes ?? []) {
-        await kube.wait('create', `volumesnapshot/${snapshot}`);
-        await takeSnapshot(await kube.get<Pod>(`pod/main-${broker}-0`), shared.environment, snapshot);
-        await kube.patchStatus(`volumesnapshot/${snapshot}`, {
-          creationTime: new Date().toISOString(),
-          readyToUse: true,
-        });
-      }
-      await kube.wait('condition=Ready', `brokerbackup/${backup}`);
-    });
+    longExample(
+      ['backup.yaml'],
+      'each volume gets a snapshot while clients write',
+      skipElsewhere,
+      async () => {
+        const definition = await volumeSnapshotDefinition();
+        await kube.kubectl(['create', '-f', definition]);
+        await kube.wait('condition=Established', '-f', definition);
+        acknowledgedByBackup = cluster.load.acknowledgedUntil();
+        await kube.kubectl(['apply', '-f', fileOf('backup.yaml')]);
+        // The test is the storage system, and may be slow.
+        await kube.patch(`brokerbackup/${backup}`, { withinSeconds: 600 });
+        const { status } = await kube.until<BrokerBackup>(
+          brokerBackups,
+          backup,
+          (found) => found.status?.volumes?.length === 3,
+        );
+        for (const { broker, snapshot } of status?.volumes ?? []) {
+          await kube.wait('create', `volumesnapshot/${snapshot}`);
+          await takeSnapshot(await kube.get<Pod>(`pod/main-${broker}-0`), shared.environment, snapshot);
+          await kube.patchStatus(`volumesnapshot/${snapshot}`, {
+            creationTime: new Date().toISOString(),
+            readyToUse: true,
+          });
+        }
+        await kube.wait('condition=Ready', `brokerbackup/${backup}`);
+      },
+    );
 
     test('an update reaches all brokers', async () => {
       // Other clusters have no second image.
@@ -84,8 +90,9 @@ export function describeThreeBrokers(shared: StoryPlatform): void {
 
     testUnequalZones(() => ({ kube, cluster, environment: shared.environment }), skipElsewhere);
 
-    test('five brokers share the data and the votes, then three of them take them back', () =>
-      cluster.scaleToFiveAndBack());
+    if (isLongForm)
+      test('five brokers share the data and the votes, then three of them take them back', () =>
+        cluster.scaleToFiveAndBack());
 
     test(
       'a node is lost for ever: its broker gets an empty volume on another node of the zone',
@@ -97,18 +104,19 @@ export function describeThreeBrokers(shared: StoryPlatform): void {
       context.diagnostic(await cluster.verify());
     });
 
-    test('the restored cluster has all records that were acknowledged before the backup', {
-      skip: skipElsewhere,
-    }, async () => {
-      const clusterId = async (): Promise<string | undefined> =>
-        (await kube.get<BrokerCluster>(brokers)).status?.clusterId;
-      const before = await clusterId();
-      await kube.kubectl(['delete', brokers, '--cascade=foreground']);
-      await kube.kubectl(['delete', 'pvc', '--selector', 'caudal.dev/cluster=main']);
-      await kube.apply(threeBrokers({ restoreFrom: backup }));
-      await untilWhole(kube);
-      assert.equal(await clusterId(), before);
-      await cluster.load.judgeRestored(await bootstrapOf(kube, 'outside'), acknowledgedByBackup);
-    });
+    if (isLongForm)
+      test('the restored cluster has all records that were acknowledged before the backup', {
+        skip: skipElsewhere,
+      }, async () => {
+        const clusterId = async (): Promise<string | undefined> =>
+          (await kube.get<BrokerCluster>(brokers)).status?.clusterId;
+        const before = await clusterId();
+        await kube.kubectl(['delete', brokers, '--cascade=foreground']);
+        await kube.kubectl(['delete', 'pvc', '--selector', 'caudal.dev/cluster=main']);
+        await kube.apply(threeBrokers({ restoreFrom: backup }));
+        await untilWhole(kube);
+        assert.equal(await clusterId(), before);
+        await cluster.load.judgeRestored(await bootstrapOf(kube, 'outside'), acknowledgedByBackup);
+      });
   });
 }

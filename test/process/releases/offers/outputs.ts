@@ -34,7 +34,7 @@ export const notSampled: Readonly<Record<string, string>> = {
   'restore list': 'it needs a bucket; test/process/releases/bucket.test.ts compares its fields',
   'restore point': 'it needs a bucket; test/process/releases/bucket.test.ts compares its fields',
   'restore run': 'it needs a bucket; test/process/releases/bucket.test.ts compares its fields',
-  'restore topic': 'it needs a bucket; test/clients/remote/topic-restore.test.ts checks its fields',
+  'restore topic': 'it needs a bucket; test/clients/remote/topic-restore.long.test.ts checks its fields',
   'topic elect-leader': 'it needs a partition that has lost its in-sync replicas',
 };
 

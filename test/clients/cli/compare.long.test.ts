@@ -1,4 +1,4 @@
-// `caudal compare` with Apache Kafka 2.8.2 as OLD, and in the long form with 2.0.1 and 3.9.1.
+// `caudal compare` with Apache Kafka 2.0.1, 2.8.2 and 3.9.1 as OLD. In CI, ../mirror/old-sources.test.ts compares with Kafka 2.8.2.
 // OLD needs a login with PLAIN, and NEW needs TLS and SCRAM.
 
 import assert from 'node:assert/strict';
@@ -18,7 +18,6 @@ import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
 import { clientWith, type Settings } from '../../support/brokers/tls-fixture.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { Authority, pemSettings } from '../../support/certificates.ts';
-import { isLongForm } from '../../support/length.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { propertiesText } from '../../support/programs/java-server.ts';
 import { type OldKafkaVersion, startOldKafka } from '../../support/programs/old-kafka.ts';
@@ -198,24 +197,23 @@ async function assertCommandsWork({ kafkaOptions }: KafkaAndCaudal): Promise<voi
     assert.match(await succeeds(caudalFor(''), [...command.split(' '), ...kafkaOptions]), output);
 }
 
-if (isLongForm)
-  test('Kafka 2.0.1 equals its copy, except for the users and quotas that it cannot show', {
-    skip,
-  }, async (context) => {
-    const both = await startBoth(context, '2.0.1');
-    await writeEqualContent(both);
-    await writeOldFormats(both);
-    assert.deepEqual(await both.compare(), [
-      'exit 4',
-      'all SCRAM users: OLD lacks the API DescribeUserScramCredentials, so its brokers are probably too old',
-      'all quotas: OLD lacks the API DescribeClientQuotas, so its brokers are probably too old',
-    ]);
-    assert.deepEqual(await both.compare('--skip', 'users,quotas'), ['exit 0']);
-    await assertFindsPlanted(both);
-    await assertCommandsWork(both);
-  });
+test('Kafka 2.0.1 equals its copy, except for the users and quotas that it cannot show', {
+  skip,
+}, async (context) => {
+  const both = await startBoth(context, '2.0.1');
+  await writeEqualContent(both);
+  await writeOldFormats(both);
+  assert.deepEqual(await both.compare(), [
+    'exit 4',
+    'all SCRAM users: OLD lacks the API DescribeUserScramCredentials, so its brokers are probably too old',
+    'all quotas: OLD lacks the API DescribeClientQuotas, so its brokers are probably too old',
+  ]);
+  assert.deepEqual(await both.compare('--skip', 'users,quotas'), ['exit 0']);
+  await assertFindsPlanted(both);
+  await assertCommandsWork(both);
+});
 
-for (const version of ['2.8.2', ...(isLongForm ? (['3.9.1'] as const) : [])] as const)
+for (const version of ['2.8.2', '3.9.1'] as const)
   test(`Kafka ${version} equals its copy, until differences are planted`, { skip }, async (context) => {
     const both = await startBoth(context, version);
     const { inOld, inNew, compare } = both;

@@ -1,31 +1,28 @@
 /**
  * The integration tests of franz-go pass on three brokers. In each of them, three groups read, write and commit one after the other, while
- * members join and leave. Each record passes exactly once. CI uses the range assignor in both group protocols. The long form adds
- * sticky assignors, static members, more records, and groups without breaking connections.
+ * members join and leave. Each record passes exactly once.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { buildGoTests } from '../../support/programs/go.ts';
-import { isLongForm, scaled } from '../../support/length.ts';
+import { scaled } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { run } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 
-const records = scaled(isLongForm ? 10_000 : 5_000);
+const records = scaled(10_000);
 /** Time for 5,000 records on a very busy machine, and for each further one. */
 const timeoutMs = 3 * patienceMs + 10 * records;
 const linesShown = 30;
-/** The pattern of the subtests. That of CI matches `range` and `range/848`. */
-const subtests = isLongForm ? '' : '/^range$';
 
 const runs = [
   { what: 'transactions', name: 'TestTxnEtl', env: {} },
   // Connections break after 0.5 to 1.5 seconds.
   { what: 'groups whose connections break', name: 'TestGroupETL', env: { KGO_TEST_CHAOS: '1' } },
   { what: 'groups', name: 'TestGroupETL', env: {} },
-].slice(0, isLongForm ? 3 : 2);
+];
 
 describe(`franz-go copies ${records} records three times`, { skip: await skipWithout('go') }, () => {
   let cluster: CaudalCluster;
@@ -49,7 +46,7 @@ describe(`franz-go copies ${records} records three times`, { skip: await skipWit
         KGO_TEST_RECORDS: String(records),
         KGO_LOG_LEVEL: 'none',
       };
-      const args = [`-test.run=^${name}$${subtests}`, '-test.v', `-test.timeout=${timeoutMs}ms`];
+      const args = [`-test.run=^${name}$`, '-test.v', `-test.timeout=${timeoutMs}ms`];
       const { code, stdout } = await run(program, args, { env: settings, timeoutMs });
       const lines = stdout.toString().split('\n');
       const excerpt = [...lines.slice(0, linesShown), '...', ...lines.slice(-linesShown)].join('\n');

@@ -1,4 +1,4 @@
-/** Leaked transactional ids fill their budget under a real limit of memory. */
+/** Leaked transactional ids fill their budget under a real limit of memory. In CI, test/sim/budgets fills it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LimitedCluster, skipWithoutLimits } from '../../support/accidents/accident.ts';

@@ -26,12 +26,11 @@ import { Administrator } from './administrator.ts';
 import { type AnyOrderServer, AnyOrderFixture, namespaces } from './any-order-fixture.ts';
 import { brokerAddress, BrokerProcesses, skipWithoutBrokerProcesses } from './broker-processes.ts';
 import { NodeStandIn } from './node-stand-in.ts';
-import { isAsInCi, seedCount } from '../../support/length.ts';
+import { seedCount } from '../../support/length.ts';
 import { seedOfRun } from '../../support/seed.ts';
 
 const skip = (await skipWithoutApiServer()) || (await skipWithoutBrokerProcesses());
-/** CI has one seed that keeps the definitions, and one that deletes them. */
-const seeds = isAsInCi ? [1, 5] : Array.from({ length: seedCount(5) }, (_, at) => seedOfRun(1) + at);
+const seeds = Array.from({ length: seedCount(5) }, (_, at) => seedOfRun(1) + at);
 /** Number of seeds that run at the same time. */
 const atATime = 5;
 /**

@@ -1,13 +1,11 @@
 /**
  * Five brokers share three racks and four machines. Real clients write while racks and machines are killed in turn. They must go on
  * during each loss, and no acknowledged record may be lost. The same holds for a demotion.
- * CI kills the largest rack and the largest machine, and the long form all of them.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { describeLocations } from '../../../client/admin/cluster-description.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
-import { isLongForm } from '../../support/length.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { freshSeed } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
@@ -22,11 +20,11 @@ const layout = { rack: 'aaabc', machine: 'mmnop' };
 const ids = [1, 2, 3, 4, 5];
 /** The racks b and c are the machines o and p. */
 const losses = [
-  { kind: 'rack', name: 'a', isInCi: true },
-  { kind: 'rack', name: 'b', isInCi: false },
-  { kind: 'rack', name: 'c', isInCi: false },
-  { kind: 'machine', name: 'm', isInCi: true },
-  { kind: 'machine', name: 'n', isInCi: false },
+  { kind: 'rack', name: 'a' },
+  { kind: 'rack', name: 'b' },
+  { kind: 'rack', name: 'c' },
+  { kind: 'machine', name: 'm' },
+  { kind: 'machine', name: 'n' },
 ] as const;
 const seed = freshSeed();
 const skip = await skipWithout('python');
@@ -57,7 +55,7 @@ describe(`five brokers in three racks, seed ${seed}`, { skip }, () => {
     await cluster?.remove();
   });
 
-  for (const { kind, name } of losses.filter(({ isInCi }) => isInCi || isLongForm))
+  for (const { kind, name } of losses)
     test(`writers go on while ${kind} ${name} is lost`, { timeout: 5 * patienceMs }, async () => {
       await until(
         'no loss would stop writes',

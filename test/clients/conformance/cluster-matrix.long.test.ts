@@ -1,23 +1,14 @@
 /**
  * Runs clients through the group scenarios on a cluster of three brokers, while one broker at a time is killed and started again.
  * Leaders and coordinators move all the time, and nothing that a scenario promises may change.
- *
- * In CI, every second scenario runs, each with one client. The long form runs all scenarios with all clients.
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
-import { isLongForm } from '../../support/length.ts';
 import { RollingKills } from '../../support/rolling-kills.ts';
 import { Fixture } from './fixture.ts';
 import { BrokerRequests } from './group/broker-requests.ts';
-import { columns } from './group/columns.ts';
 import { brokerSettings, cellsByScenario, declareMatrix } from './group/matrix.ts';
-
-/** In CI, the scenarios take the clients in turn. */
-const cells = isLongForm
-  ? cellsByScenario.flat()
-  : cellsByScenario.flatMap((row, at) => (at % 2 === 0 ? [row[at % row.length]!] : []));
 
 let fixture: Fixture<CaudalCluster>;
 let kills: RollingKills;
@@ -44,8 +35,8 @@ after(async () => {
 
 await declareMatrix({
   fixture: () => fixture,
-  cells,
-  clientsAtOnce: isLongForm ? 3 : columns.length,
+  cells: cellsByScenario.flat(),
+  clientsAtOnce: 3,
 });
 
 test('each broker was killed, and everything is replicated again', async (t) => {
