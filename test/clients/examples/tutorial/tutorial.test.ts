@@ -9,7 +9,6 @@ import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { root } from '../../../support/repository.ts';
 import { CommandProcess } from '../../../support/command-process.ts';
-import { isLongForm } from '../../../support/length.ts';
 import { patienceMs } from '../../../support/patience.ts';
 import { mustRun, stopChild } from '../../../support/process.ts';
 import { newPage, startBrowser } from '../../../support/programs/browser.ts';
@@ -227,43 +226,41 @@ test('an output differs from the page by a fixed word, by the order of its lines
     assert.ok(!isShown(output, step, readCount), output);
 });
 
-// In CI, other files test each of its commands.
-if (isLongForm)
-  test('each step of the tutorial on one machine prints what the page shows', async (context) => {
-    const reader = new Reader();
-    context.after(() => reader.close());
-    await reader.startCluster();
-    await reader.follow('topic create');
+test('each step of the tutorial on one machine prints what the page shows', async (context) => {
+  const reader = new Reader();
+  context.after(() => reader.close());
+  await reader.startCluster();
+  await reader.follow('topic create');
 
-    const produce = reader.steps.next('producer.ts');
-    reader.producer = reader.start(produce.commands);
-    await untilShown(() => screenOf(reader.producer), produce);
-    await reader.startConsumer();
-    await reader.assertInOrder();
+  const produce = reader.steps.next('producer.ts');
+  reader.producer = reader.start(produce.commands);
+  await untilShown(() => screenOf(reader.producer), produce);
+  await reader.startConsumer();
+  await reader.assertInOrder();
 
-    await reader.stopConsumer();
-    await reader.followUntilShown('group describe', /\b(?:93|15|30|1352|5\.3)\b/g);
-    await context.test('the console shows the group and the records', (inner) =>
-      lookAtConsole(reader.printed(/The console is at (\S+)/), inner),
-    );
-    await reader.startConsumer();
+  await reader.stopConsumer();
+  await reader.followUntilShown('group describe', /\b(?:93|15|30|1352|5\.3)\b/g);
+  await context.test('the console shows the group and the records', (inner) =>
+    lookAtConsole(reader.printed(/The console is at (\S+)/), inner),
+  );
+  await reader.startConsumer();
 
-    await killBroker(reader);
-    await fold(reader);
-    await useSchema(reader);
-    reader.steps.assertAllTaken();
+  await killBroker(reader);
+  await fold(reader);
+  await useSchema(reader);
+  reader.steps.assertAllTaken();
 
-    // The control: the consumer does notice a payment that is out of order.
-    await reader.type(
-      `echo 'stranger={"number":2}\nstranger={"number":1}' | bin/caudal produce payments --key-delimiter =`,
-    );
-    await reader.consumer.until(() => screenOf(reader.consumer).includes(', 1 out of order'));
+  // The control: the consumer does notice a payment that is out of order.
+  await reader.type(
+    `echo 'stranger={"number":2}\nstranger={"number":1}' | bin/caudal produce payments --key-delimiter =`,
+  );
+  await reader.consumer.until(() => screenOf(reader.consumer).includes(', 1 out of order'));
 
-    const folder = dirname(reader.printed(/Output of the brokers: ([^,]+)/));
-    assert.ok(existsSync(folder));
-    for (const terminal of [reader.consumer, reader.producer, reader.cluster]) {
-      assert.ok(await stopChild(terminal.child, 'SIGINT', patienceMs), 'Ctrl-C ends each program');
-      await terminal.ended;
-    }
-    assert.ok(!existsSync(folder), 'the data is deleted');
-  });
+  const folder = dirname(reader.printed(/Output of the brokers: ([^,]+)/));
+  assert.ok(existsSync(folder));
+  for (const terminal of [reader.consumer, reader.producer, reader.cluster]) {
+    assert.ok(await stopChild(terminal.child, 'SIGINT', patienceMs), 'Ctrl-C ends each program');
+    await terminal.ended;
+  }
+  assert.ok(!existsSync(folder), 'the data is deleted');
+});
