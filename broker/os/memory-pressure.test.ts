@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { MemoryPressure } from './memory-pressure.ts';
 
 /** The remedies of each check. The checks are a second apart, and a collection takes 50 ms. */
-function remediesAt(percents: readonly number[], freePercent = 0): string[] {
+function remediesAt(percents: readonly number[], freePercent = 0, pagesMs = 0): string[] {
   let resident = 0;
   let nowMs = 0;
   const remedies: string[] = [];
@@ -16,6 +16,7 @@ function remediesAt(percents: readonly number[], freePercent = 0): string[] {
     returnFreePages: () => {
       remedies.push('pages');
       resident -= freePercent;
+      nowMs += pagesMs;
     },
     collect: () => {
       remedies.push('collect');
@@ -37,4 +38,9 @@ test('the heap grows slowly from 60 % of the limit on, until half of the limit i
 test('a full collection runs only if the free pages are not enough, and not at each check', () => {
   assert.deepEqual(remediesAt([90], 10), ['tight,pages']);
   assert.deepEqual(remediesAt([90, 90, 90, 90]), ['tight,pages,collect', 'pages', 'pages', 'pages,collect']);
+});
+
+test('after a slow return of free pages, the next one comes early only if the process has grown', () => {
+  assert.deepEqual(remediesAt([70, 62, 64, 67, 67], 10, 500), ['tight,pages', '', '', 'pages', 'pages']);
+  assert.deepEqual(remediesAt([70, 70, 70], 0, 500), ['tight,pages', '', '']);
 });

@@ -8,6 +8,8 @@ const relaxedShare = 0.5;
 const criticalShare = 0.88;
 /** Each remedy may take this share of the time, also if it does not help. */
 const timeShareMax = 0.02;
+/** After a growth by this share of the limit, free pages go back at once. On a busy machine, their next time may be many seconds away. */
+const growthShare = 0.05;
 const tightCheckMs = 250;
 export const relaxedCheckMs = 1_000;
 
@@ -28,6 +30,8 @@ export class MemoryPressure {
   readonly #process: LimitedProcess;
   readonly #allowedAtMs = { returnFreePages: 0, collect: 0 };
   #isTight = false;
+  /** The lowest use since free pages last went back. */
+  #lowestBytes = Infinity;
 
   constructor(process: LimitedProcess) {
     this.#process = process;
@@ -38,14 +42,16 @@ export class MemoryPressure {
     const isTight = this.#isAbove(this.#isTight ? relaxedShare : tightShare);
     if (isTight !== this.#isTight) this.#process.setTight(isTight);
     this.#isTight = isTight;
+    this.#lowestBytes = Math.min(this.#lowestBytes, this.#process.usedBytes());
     if (!isTight) return relaxedCheckMs;
+    if (this.#isAbove(growthShare, this.#lowestBytes)) this.#allowedAtMs.returnFreePages = 0;
     if (this.#isAbove(tightShare)) this.#apply('returnFreePages');
     if (this.#isAbove(criticalShare)) this.#apply('collect');
     return tightCheckMs;
   }
 
-  #isAbove(share: number): boolean {
-    return this.#process.usedBytes() > share * this.#process.limitBytes();
+  #isAbove(share: number, baseBytes: number = 0): boolean {
+    return this.#process.usedBytes() > baseBytes + share * this.#process.limitBytes();
   }
 
   #apply(remedy: 'returnFreePages' | 'collect'): void {
@@ -53,5 +59,6 @@ export class MemoryPressure {
     if (beganMs < this.#allowedAtMs[remedy]) return;
     this.#process[remedy]();
     this.#allowedAtMs[remedy] = beganMs + (this.#process.nowMs() - beganMs) / timeShareMax;
+    this.#lowestBytes = this.#process.usedBytes();
   }
 }
