@@ -29,7 +29,7 @@ import { type FilePlace, type ReadRange, type ReadResult, releaseRead } from './
 export const nothingRead: ReadResult = { parts: [], bytes: 0, chunks: [] };
 
 /** Minimum size of a disk read, in bytes: usually enough to get from an index entry to the requested batch. */
-const readBytesMin = 16_384;
+export const readBytesMin = 16_384;
 /** Maximum size of a disk read, in bytes, whatever the client requests. */
 export const readBytesMax: number = 64 << 20;
 

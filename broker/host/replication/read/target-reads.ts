@@ -4,7 +4,8 @@
 // offset never gets another content in the same leader epoch.
 
 import { abortedIn } from '../../../log/read/aborted-lookup.ts';
-import { nothingRead, offsetAfter, readTail } from '../../../log/read/log-reader.ts';
+import { bytesBetween } from '../../../log/read/bytes-behind.ts';
+import { nothingRead, offsetAfter, readBytesMin, readTail } from '../../../log/read/log-reader.ts';
 import { type ReadRange, type ReadResult, releaseRead } from '../../../log/read/read-result.ts';
 import type { Logger } from '../../../../common/port/logger.ts';
 import type { FetchOptions } from './fetch-options.ts';
@@ -114,20 +115,20 @@ export class TargetReads {
     return cold ? Promise.all(results.map((one) => Promise.resolve(one))) : (results as FetchResult[]);
   }
 
-  /** Returns 0 unless the unread records are few, and all in memory. */
+  /** Returns 0 unless the unread records are few. A backfill soon pushes them out of memory, and their size is then an estimate. */
   #fewUnreadBytes(target: FetchTarget, bytesMax: number): number {
     const { partition, fetchOffset: offset } = target;
     const { log } = partition.stored;
     if (partition.hasEnded || log.closed) return 0;
     const limitOffset = this.limit(target);
     if (offset >= limitOffset) return 0;
-    const read = readTail(log, {
-      offset,
-      limitOffset,
-      maxBytes: Math.min(bytesMax, fewBytesMax),
-      minOneBatch: false,
-    });
-    if (read === undefined) return 0;
+    const maxBytes = Math.min(bytesMax, fewBytesMax);
+    const read = readTail(log, { offset, limitOffset, maxBytes, minOneBatch: false });
+    if (read === undefined) {
+      if (log.isRemote(offset)) return 0;
+      const fileBytes = Math.max(readBytesMin, bytesBetween(log, offset, Infinity));
+      return fileBytes <= maxBytes ? fileBytes : 0;
+    }
     const bytes = read.bytes > 0 && offsetAfter(read) >= limitOffset ? read.bytes : 0;
     releaseRead(read);
     return bytes;
