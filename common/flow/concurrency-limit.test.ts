@@ -26,3 +26,11 @@ test('runs all tasks in order, within the concurrency limit', async () => {
   );
   assert.equal(await limit.run(() => Promise.resolve('again')), 'again');
 });
+
+test('lets the owners of waiting tasks take turns', async () => {
+  const limit = new ConcurrencyLimit(1);
+  const begun: string[] = [];
+  const tasks = ['a1', 'a2', 'a3', 'a4', 'b1', 'b2', 'c1'];
+  await Promise.all(tasks.map((task) => limit.run(async () => begun.push(task), task[0])));
+  assert.deepEqual(begun, ['a1', 'a2', 'b1', 'c1', 'a3', 'b2', 'a4']);
+});

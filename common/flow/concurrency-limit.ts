@@ -4,22 +4,39 @@
 export class ConcurrencyLimit {
   readonly #max: number;
   #running = 0;
-  readonly #waiting: (() => void)[] = [];
+  /** By owner, in the order of their turns. No queue is empty. */
+  readonly #waiting = new Map<string | undefined, (() => void)[]>();
 
   constructor(max: number) {
     this.#max = max;
   }
 
-  /** Runs `work` when a slot is free, and settles with its result. */
-  async run<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#running >= this.#max) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+  /** Runs `work` when a slot is free, and settles with its result. Owners take turns, so a long queue of one does not delay the others. */
+  async run<T>(work: () => Promise<T>, owner?: string): Promise<T> {
+    if (this.#running >= this.#max) await this.#untilTurn(owner);
     else this.#running++;
     try {
       return await work();
     } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#running--;
-      else next();
+      this.#passSlot();
     }
+  }
+
+  #untilTurn(owner: string | undefined): Promise<void> {
+    const queue = this.#waiting.get(owner) ?? [];
+    this.#waiting.set(owner, queue);
+    return new Promise((resolve) => queue.push(resolve));
+  }
+
+  #passSlot(): void {
+    const [first] = this.#waiting;
+    if (first === undefined) {
+      this.#running--;
+      return;
+    }
+    const [owner, queue] = first;
+    this.#waiting.delete(owner);
+    if (queue.length > 1) this.#waiting.set(owner, queue);
+    queue.shift()!();
   }
 }

@@ -8,6 +8,7 @@
 // request, which stay in memory until the append. The first batch may exceed the last limit, since a topic may allow larger
 // batches.
 
+import type { ClientKey } from '../../../budget/client-key.ts';
 import type { TopicConfig } from '../../../core/config/config-tables.ts';
 import type { BatchRefusal } from '../../../log/batch/batch-validation.ts';
 import { decompressedPayload, requestBytesMax } from '../../../log/batch/decompressed-payload.ts';
@@ -78,8 +79,8 @@ export class Recompression {
     this.#limit = new ConcurrencyLimit(options.batchesMax);
   }
 
-  /** Replaces batches of one request by recompressed ones, in newly allocated memory. */
-  async replace(batches: readonly BatchInOtherCodec[]): Promise<RecompressedBatches> {
+  /** Replaces batches of one request by recompressed ones, in newly allocated memory. Clients take turns. */
+  async replace(batches: readonly BatchInOtherCodec[], client: ClientKey): Promise<RecompressedBatches> {
     const recompressed = new Map<ProduceRequestPartitionData, RecompressedBatch>();
     let room = this.#options.requestBytesMax;
     const replaceOne = async ({ config, data }: BatchInOtherCodec): Promise<void> => {
@@ -92,7 +93,7 @@ export class Recompression {
       if (isBatch && refusal === undefined) data.records = result;
       recompressed.set(data, { receivedBytes: records.length, refusal });
     };
-    await Promise.all(batches.map((batch) => this.#limit.run(() => replaceOne(batch))));
+    await Promise.all(batches.map((batch) => this.#limit.run(() => replaceOne(batch), client)));
     return recompressed;
   }
 

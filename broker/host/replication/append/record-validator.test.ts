@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { monotonicMs, wallMs } from '../../../../common/base/brand.ts';
+import { clientKey, unknownClient } from '../../../budget/client-key.ts';
 import { noConfigLayers, topicDefaults } from '../../../core/config/effective-config.ts';
 import type { TopicConfig } from '../../../core/config/config-tables.ts';
 import {
@@ -99,8 +100,8 @@ test('detects missing and surplus records in every uncompressed batch', () => {
 
 test('rejects a batch that is too large to decompress only if a rule requires the check', async () => {
   const batch = produced({ attributes: compressionCodec.zstd satisfies CompressionCodec });
-  assert.equal(await validator.validate(batch, 'sample'), undefined);
-  assert.equal((await validator.validate(batch, 'rule'))?.refusal?.fault, 'invalid-record');
+  assert.equal(await validator.validate(batch, 'sample', unknownClient), undefined);
+  assert.equal((await validator.validate(batch, 'rule', unknownClient))?.refusal?.fault, 'invalid-record');
 });
 
 test('checks an uncompressed batch with very many records in several turns', async (context) => {
@@ -109,8 +110,18 @@ test('checks an uncompressed batch with very many records in several turns', asy
   const batch = { ...produced(), records: batchOf(many) };
   assert.equal(validator.isCheckedInPlace(batch.records), false);
   assert.equal(openedOf(batch, 100).length, 100);
-  const opened = validator.validate(batch, 'rule');
+  const opened = validator.validate(batch, 'rule', unknownClient);
   await timers.run();
   assert.equal(pauses.mock.callCount(), 2, 'other work got the event loop twice');
   assert.deepEqual(await opened, { refusal: undefined, newestTimestamp: now });
+});
+
+test('checks the batch of a small client before the many that another client has queued', async () => {
+  const batch = produced({ attributes: compressionCodec.zstd });
+  const order: string[] = [];
+  const ids = [...Array.from({ length: 50 }, () => 'flood'), 'small'];
+  await Promise.all(
+    ids.map((id) => validator.validate(batch, 'rule', clientKey('', '', id)).then(() => order.push(id))),
+  );
+  assert.equal(order.indexOf('small'), 3);
 });

@@ -2,6 +2,7 @@
 // checked in place. The others are decompressed first. Their number and memory are limited, and the check yields to the event loop,
 // since a small batch may hold a million records.
 
+import type { ClientKey } from '../../../budget/client-key.ts';
 import { hasPlausibleTimes } from '../../../log/batch/batch-validation.ts';
 import { isCompacted } from '../../../log/log-config.ts';
 import { decompressedPayload, requestBytesMax } from '../../../log/batch/decompressed-payload.ts';
@@ -108,8 +109,13 @@ export class RecordValidator {
 
   /**
    * Decompresses if necessary and checks any other batch. Returns undefined when the batch is a sample and too large to decompress.
+   * Clients take turns.
    */
-  validate(batch: ProducedBatch, reason: ValidationReason): Promise<CheckedRecords | undefined> {
+  validate(
+    batch: ProducedBatch,
+    reason: ValidationReason,
+    client: ClientKey,
+  ): Promise<CheckedRecords | undefined> {
     return this.#limit.run(async () => {
       const { compression, timers } = this.#options;
       const { topic, records } = batch;
@@ -125,6 +131,6 @@ export class RecordValidator {
         const message = `the batch cannot be decompressed: ${error.message}`;
         return { refusal: { fault: 'invalid-record', message }, newestTimestamp: -1 };
       }
-    });
+    }, client);
   }
 }

@@ -6,6 +6,7 @@
 //
 // The results go to the state of each batch (`prepared-request.ts`).
 
+import { clientOfRequest } from '../../../budget/client-key.ts';
 import type { AppendPath } from '../../../host/replication/append/append-path.ts';
 import {
   type BatchInOtherCodec,
@@ -92,7 +93,8 @@ export class ProducePreparation {
   async firstStep(prepared: PreparedRequest, plan: FirstStepPlan): Promise<void> {
     let toOpen = plan.kind === 'open' ? plan.batches : [];
     if (plan.kind === 'recompress') {
-      const results = await this.#dependencies.recompression.replace(plan.batches);
+      const client = clientOfRequest(prepared.context);
+      const results = await this.#dependencies.recompression.replace(plan.batches, client);
       for (const [data, result] of results) prepared.onRecompressed(data, result);
       toOpen = this.#batchesToOpen(prepared);
     }
@@ -164,10 +166,11 @@ export class ProducePreparation {
   }
 
   async #open(prepared: PreparedRequest, batches: readonly BatchToOpen[]): Promise<void> {
+    const client = clientOfRequest(prepared.context);
     await Promise.all(
       batches.map(async ({ topic, data, reason }) => {
         const batch = { topic, partition: data.index, records: recordsOf(data) };
-        prepared.onChecked(data, await this.#dependencies.validator.validate(batch, reason));
+        prepared.onChecked(data, await this.#dependencies.validator.validate(batch, reason, client));
       }),
     );
   }
