@@ -44,3 +44,7 @@ test('after a slow return of free pages, the next one comes early only if the pr
   assert.deepEqual(remediesAt([70, 62, 64, 67, 67], 10, 500), ['tight,pages', '', '', 'pages', 'pages']);
   assert.deepEqual(remediesAt([70, 70, 70], 0, 500), ['tight,pages', '', '']);
 });
+
+test('near the limit, a growth also brings the next collection forward', () => {
+  assert.deepEqual(remediesAt([90, 70, 90]), ['tight,pages,collect', 'pages', 'pages,collect']);
+});

@@ -8,7 +8,7 @@ const relaxedShare = 0.5;
 const criticalShare = 0.88;
 /** Each remedy may take this share of the time, also if it does not help. */
 const timeShareMax = 0.02;
-/** After a growth by this share of the limit, free pages go back at once. On a busy machine, their next time may be many seconds away. */
+/** After a growth by this share of the limit, a remedy runs again at once. On a busy machine, its next time may be many seconds away. */
 const growthShare = 0.05;
 const tightCheckMs = 250;
 export const relaxedCheckMs = 1_000;
@@ -28,10 +28,12 @@ export interface LimitedProcess extends MemoryRemedies {
 
 export class MemoryPressure {
   readonly #process: LimitedProcess;
-  readonly #allowedAtMs = { returnFreePages: 0, collect: 0 };
+  /** `lowestBytes` is the lowest use since the remedy has run. */
+  readonly #remedies = {
+    returnFreePages: { allowedAtMs: 0, lowestBytes: Infinity },
+    collect: { allowedAtMs: 0, lowestBytes: Infinity },
+  };
   #isTight = false;
-  /** The lowest use since free pages last went back. */
-  #lowestBytes = Infinity;
 
   constructor(process: LimitedProcess) {
     this.#process = process;
@@ -42,9 +44,9 @@ export class MemoryPressure {
     const isTight = this.#isAbove(this.#isTight ? relaxedShare : tightShare);
     if (isTight !== this.#isTight) this.#process.setTight(isTight);
     this.#isTight = isTight;
-    this.#lowestBytes = Math.min(this.#lowestBytes, this.#process.usedBytes());
+    const usedBytes = this.#process.usedBytes();
+    for (const one of Object.values(this.#remedies)) one.lowestBytes = Math.min(one.lowestBytes, usedBytes);
     if (!isTight) return relaxedCheckMs;
-    if (this.#isAbove(growthShare, this.#lowestBytes)) this.#allowedAtMs.returnFreePages = 0;
     if (this.#isAbove(tightShare)) this.#apply('returnFreePages');
     if (this.#isAbove(criticalShare)) this.#apply('collect');
     return tightCheckMs;
@@ -56,9 +58,10 @@ export class MemoryPressure {
 
   #apply(remedy: 'returnFreePages' | 'collect'): void {
     const beganMs = this.#process.nowMs();
-    if (beganMs < this.#allowedAtMs[remedy]) return;
+    const state = this.#remedies[remedy];
+    if (beganMs < state.allowedAtMs && !this.#isAbove(growthShare, state.lowestBytes)) return;
     this.#process[remedy]();
-    this.#allowedAtMs[remedy] = beganMs + (this.#process.nowMs() - beganMs) / timeShareMax;
-    this.#lowestBytes = this.#process.usedBytes();
+    state.allowedAtMs = beganMs + (this.#process.nowMs() - beganMs) / timeShareMax;
+    state.lowestBytes = this.#process.usedBytes();
   }
 }
