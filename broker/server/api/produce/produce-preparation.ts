@@ -166,10 +166,10 @@ export class ProducePreparation {
   }
 
   async #open(prepared: PreparedRequest, batches: readonly BatchToOpen[]): Promise<void> {
-    const client = clientOfRequest(prepared.context);
     await Promise.all(
       batches.map(async ({ topic, data, reason }) => {
         const batch = { topic, partition: data.index, records: recordsOf(data) };
+        const client = clientOfRequest(prepared.context);
         prepared.onChecked(data, await this.#dependencies.validator.validate(batch, reason, client));
       }),
     );
