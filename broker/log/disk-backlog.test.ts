@@ -91,6 +91,14 @@ test('a follower fetches more over a distant link, and less while others fill th
   assertNear(bench.backlog.fetchBytes(1), 250_000);
 });
 
+test('only a slow disk is congested, and only while bytes wait for it', () => {
+  const [slow, fast] = [new Bench(), new Bench()];
+  slow.fill(40_000);
+  fast.fill(125_000);
+  assert.deepEqual([slow.backlog.isCongested(), slow.backlog.isCongested(mib)], [false, true]);
+  assert.equal(fast.backlog.isCongested(16 * mib), false);
+});
+
 test('a disk has stalled when a write has waited a second without progress, however long it was idle before', () => {
   const bench = new Bench();
   bench.nowMs = 60_000;

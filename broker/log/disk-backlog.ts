@@ -7,6 +7,8 @@ import type { Clock } from '../../common/port/clock.ts';
 
 const targetMs = 25;
 const windowBytesMin = 128 << 10;
+/** A disk with a smaller window has a low rate. */
+const slowWindowBytes = 2 << 20;
 /** Such a round shows how long one sync takes. */
 const smallRoundBytes = 2 * windowBytesMin;
 /** The guess before the first write, as for a hard disk. A broker may meet a backfill right after its start, and see no small write. */
@@ -61,6 +63,17 @@ export class DiskBacklog {
   /** The bytes that should wait at most. */
   get windowBytes(): number {
     return this.#bytesIn(Math.max(targetMs, 3 * this.#syncMs));
+  }
+
+  /** False until a write has shown that. */
+  get hasQuickSyncs(): boolean {
+    return this.#syncMs < firstSyncMs;
+  }
+
+  /** True if the disk has a low rate, and half a window waits for it. `moreBytes` will be written in this turn. */
+  isCongested(moreBytes = 0): boolean {
+    const { windowBytes } = this;
+    return windowBytes < slowWindowBytes && this.#options.unsyncedBytes() + moreBytes >= windowBytes / 2;
   }
 
   /**

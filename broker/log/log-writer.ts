@@ -13,6 +13,7 @@ import { DiskError, isOutOfFiles } from '../../common/port/disk.ts';
 import { DirtyLogs } from './dirty-logs.ts';
 import type { DiskBacklog } from './disk-backlog.ts';
 import { type DiskHealth, noSpaceForRecords, noSpaceForWal } from './disk-health.ts';
+import { EarlySyncs } from './early-syncs.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
 import { Rollbacks } from './rollbacks.ts';
 import type { StoredPartition, WritePath } from './stored-partition.ts';
@@ -34,6 +35,7 @@ export class LogWriter {
   readonly #wal: WriteAheadLog;
   readonly #health: DiskHealth;
   readonly #rollbacks: Rollbacks;
+  readonly #earlySyncs: EarlySyncs;
   readonly dirty: DirtyLogs = new DirtyLogs();
   durableBytes = 0;
   /** The logs of this turn whose batches would take the last space of the disk, or come too soon after a rollback. */
@@ -46,6 +48,7 @@ export class LogWriter {
     this.#wal = store.wal;
     this.#health = health;
     this.#rollbacks = new Rollbacks(store.wal, health);
+    this.#earlySyncs = new EarlySyncs(store.backlog, health);
   }
 
   /** Returns false if logs still wait, because more than `newFoldersMax` of them need a folder. */
@@ -56,6 +59,7 @@ export class LogWriter {
     this.#store.onActivity();
     this.#store.backlog.measure(() => this.#writeAll(dirty));
     for (const stored of dirty) {
+      if (stored.path === 'wal') this.#earlySyncs.onWritten(stored.log);
       if (stored.acksAfter === 'write') stored.listener.onProgress();
       stored.listener.onWritten();
     }

@@ -99,9 +99,15 @@ export class WalGroup {
     return this.capacity - headerBytes - this.usedBytes;
   }
 
+  /** True if this group has the client's newest batch or `synced` entry. */
+  has(client: WalClient): boolean {
+    // `client.group` and `client.slot` cache the slot in the client's last group. They are stale when that group was cleared.
+    return client.group === this && this.clients[client.slot] === client;
+  }
+
   /** Bytes of the client's batches. Valid only in the newest group. */
   bytesOf(client: WalClient): number {
-    return client.group === this && this.clients[client.slot] === client ? client.groupBytes : 0;
+    return this.has(client) ? client.groupBytes : 0;
   }
 
   /**
@@ -260,8 +266,7 @@ export class WalGroup {
   }
 
   #slotOf(client: WalClient): number {
-    // `client.group` and `client.slot` cache the slot in the client's last group. They are stale when that group was cleared.
-    if (client.group === this && this.clients[client.slot] === client) return client.slot;
+    if (this.has(client)) return client.slot;
     client.group = this;
     client.groupBytes = 0;
     client.slot = this.clients.length;

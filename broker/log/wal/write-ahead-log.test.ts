@@ -38,6 +38,23 @@ test('appends during a write form one group, which is reported once per client',
   assert.equal(heard.at(-1), '1:2', 'close writes pending batches');
 });
 
+test('a small append passes the waiting batches of other partitions, but no entry of its own', async () => {
+  const { wal, append } = await makeBench();
+  const heard: string[] = [];
+  const [large, small, cut] = ['large', 'small', 'cut'].map((name, id) =>
+    wal.client(topic, partitionId(id), (next) => heard.push(`${name}:${next}`)),
+  ) as [WalClient, WalClient, WalClient];
+  for (const baseOffset of [0, 1, 2]) append(large, baseOffset, 10_000);
+  wal.commit();
+  append(small, 0);
+  append(large, 3);
+  wal.truncate(cut, offset(0));
+  append(cut, 0);
+  wal.commit();
+  await settle();
+  assert.deepEqual(heard, ['large:1', 'large:2', 'small:1', 'large:4', 'cut:1']);
+});
+
 test('a truncation also applies to batches that are in flight, queued or being reported', async () => {
   const { wal, append } = await makeBench();
   const heard: number[] = [];

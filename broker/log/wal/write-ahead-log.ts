@@ -4,6 +4,7 @@
 // Rules:
 // - At most one write is in flight. Appends during that write form the next group. There is no timer: an idle
 //   disk commits at once, a slow one gets larger groups.
+// - The entries of one partition keep their order. A small append may pass the waiting batches of other partitions.
 // - `onDurable(nextOffset)` is called at most once per client and group, in order. Truncated batches are never reported, even if
 //   they were in flight.
 // - A failed write is final. `onFailure` is called once, nothing is retried or reported after it, and later calls do nothing.
@@ -69,6 +70,8 @@ export class WalOverflowError extends Error {
 type State = 'recovered' | 'open' | 'closing' | 'failed' | 'closed';
 
 const sequenceBeforeFirst = -1;
+/** Larger appends pass no others. They would take the little room that full groups have. */
+const smallAppendBytes = 16 << 10;
 
 export class WriteAheadLog {
   readonly #options: WalOptions;
@@ -203,21 +206,31 @@ export class WriteAheadLog {
     return client;
   }
 
-  /** Copies whole, valid batches into the open group. Their base offset and leader epoch must be set. */
+  /** Copies whole, valid batches into a group. Their base offset and leader epoch must be set. */
   append(client: WalClient, bytes: Uint8Array): void {
     if (!this.#accepts(client)) return;
     if (this.#pendingBytes + bytes.byteLength > this.#options.limits.pendingBytesMax)
       throw new WalOverflowError(`more than ${this.#options.limits.pendingBytesMax} bytes wait for the disk`);
     const before = this.#pendingBytes;
-    for (let at = 0; at < bytes.byteLength; ) {
+    for (let at = 0, group = this.#firstGroupFor(client, bytes); at < bytes.byteLength; group = this.#open) {
       assert(batchMagic(bytes, at) === currentMagic, 'only batches of the current format are appended');
-      const used = this.#open.usedBytes;
-      const next = this.#open.append(client, bytes, at);
-      this.#pendingBytes += this.#open.usedBytes - used;
-      if (next === at) this.#seal(batchBytes(bytes, at) + headBytes + appendEntryBytes);
+      const used = group.usedBytes;
+      const next = group.append(client, bytes, at);
+      this.#pendingBytes += group.usedBytes - used;
+      if (next === at && group === this.#open)
+        this.#seal(batchBytes(bytes, at) + headBytes + appendEntryBytes);
       at = next;
     }
     assert(this.#pendingBytes > before, 'an append has at least one batch');
+  }
+
+  /** The first group of the queue may be in flight. So a small append tries the second, unless it would pass an entry that concerns it. */
+  #firstGroupFor(client: WalClient, bytes: Uint8Array): WalGroup {
+    const queue = this.#queue;
+    if (queue.length < 2 || bytes.byteLength > smallAppendBytes) return this.#open;
+    const { group } = client;
+    const hasLaterEntry = group !== queue[0] && group !== queue[1] && group?.has(client) === true;
+    return hasLaterEntry || this.#controls > this.#durableControls ? this.#open : queue[1]!;
   }
 
   /** Records that the partition's log was truncated to `end`. */

@@ -1,4 +1,4 @@
-/** A backfill at full speed on slow disks. The times are simulated, and only what the clients saw is judged. */
+/** A backfill at full speed on slow disks. The times are simulated. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PeerConnection } from '../../../common/peer/peer-connection.ts';
@@ -7,11 +7,11 @@ import { batchOf, record } from '../../support/wire/batch.ts';
 import { produceOf } from '../../support/wire/requests.ts';
 import { ScriptedCluster } from '../scenario/scripted-cluster.ts';
 import { brokerPort } from '../world/sim-broker.ts';
+import type { SimDevice } from '../world/sim-device.ts';
 import { rawClientAt } from '../world/sim-request.ts';
 
 const batchOfBytes = (bytes: number): Uint8Array =>
   batchOf([record(new Uint8Array(bytes), { timestamp: -1 })]);
-const large = batchOfBytes(100_000);
 const small = batchOfBytes(100);
 const measuredMs = 1_500;
 
@@ -22,9 +22,14 @@ interface Backfill {
   readonly partitions?: number;
   /** Requests of each connection. */
   readonly inFlight?: number;
+  readonly batchBytes?: number;
+  /** Each request has a batch for each partition. */
+  readonly isWide?: boolean;
   readonly settings?: readonly string[];
   /** Of each disk, by the ID of its broker. */
-  readonly disks: Readonly<Record<number, { readonly bytesPerMs?: number; readonly flushMs?: number }>>;
+  readonly disks: Readonly<
+    Record<number, Partial<Pick<SimDevice, 'bytesPerMs' | 'flushMs' | 'limitsSyncs'>>>
+  >;
 }
 
 interface Outcome {
@@ -32,11 +37,15 @@ interface Outcome {
   readonly bytesPerMs: number;
   /** Each state that the in-sync replicas of the backfill have had. */
   readonly isrs: readonly string[];
+  /** After wide requests: whether broker 2 has a bulk partition, and the same a minute later. */
+  readonly bulk: readonly boolean[];
 }
 
 /** Broker 1 leads. The backfill has four connections. */
 function run(options: Backfill): Promise<Outcome> {
   const { replicas, acks, disks, warmUpMs = 1_000, partitions = 12, inFlight = 16, settings = [] } = options;
+  const large = batchOfBytes(options.batchBytes ?? 100_000);
+  const width = options.isWide === true ? partitions : 1;
   const cluster = new ScriptedCluster(1);
   cluster.settings.push(...settings);
   const { world } = cluster;
@@ -64,12 +73,20 @@ function run(options: Backfill): Promise<Outcome> {
       request: ReturnType<typeof produceOf>,
     ): Promise<void> => {
       const { responses } = await connection.ask(produceApi, request, 60_000, 9);
-      assert.equal(responses[0]!.partitionResponses[0]!.errorCode, 0, cluster.warnings.join('\n'));
+      for (const { index, errorCode, baseOffset } of responses[0]!.partitionResponses) {
+        assert.equal(errorCode, 0, cluster.warnings.join('\n'));
+        for (const id of request.acks === -1 ? replicas : [])
+          assert.ok(cluster.replica(id, responses[0]!.name, index).stored.durableOffset > baseOffset);
+      }
     };
     const fill = async (connection: PeerConnection): Promise<void> => {
       while (cluster.nowMs < until) {
-        await write(connection, produceOf('large', large, { acks, partition: counts.sent++ % partitions }));
-        if (cluster.nowMs > from && cluster.nowMs <= until) counts.measured++;
+        const batches = Array.from({ length: width }, () => ({
+          index: counts.sent++ % partitions,
+          records: large,
+        }));
+        await write(connection, produceOf('large', batches, { acks }));
+        if (cluster.nowMs > from && cluster.nowMs <= until) counts.measured += width;
       }
     };
     const connections = await Promise.all([1, 2, 3, 4].map(() => connect('backfill')));
@@ -92,7 +109,13 @@ function run(options: Backfill): Promise<Outcome> {
     for (let partition = 0; partition < partitions; partition++)
       stored += await client.highWatermark('large', partition);
     assert.equal(stored, counts.sent);
-    return { slowestMs, bytesPerMs: (counts.measured * large.length) / measuredMs, isrs };
+    const bulk: boolean[] = [];
+    for (const pauseMs of options.isWide === true ? [0, 60_000] : []) {
+      await world.sleep(pauseMs);
+      bulk.push(cluster.replica(2, 'large').follower!.isBulk);
+      await write(own, produceOf('large', small));
+    }
+    return { slowestMs, bytesPerMs: (counts.measured * large.length) / measuredMs, isrs, bulk };
   });
 }
 
@@ -111,6 +134,35 @@ for (const [title, backfill] of Object.entries<Backfill>({
     assert.ok(slowestMs < 250, `a small write took ${slowestMs} ms`);
     assert.ok(bytesPerMs > 0.75 * slow.bytesPerMs, `the backfill wrote ${bytesPerMs} bytes a millisecond`);
   });
+
+test('small writes pass requests that are many times as large as the window, also on a follower', async (t) => {
+  const disk = { bytesPerMs: 20_000 };
+  const wide = { partitions: 6, batchBytes: 900_000, isWide: true, inFlight: 1 };
+  const { slowestMs, bytesPerMs, bulk } = await run({
+    ...wide,
+    settings: ['auto.leader.rebalance.enable=false', 'auto.replica.rebalance.enable=false'],
+    replicas: [1, 2],
+    acks: -1,
+    disks: { 1: disk, 2: { bytesPerMs: 15_000 } },
+  });
+  t.diagnostic(`${slowestMs} ms, ${bytesPerMs} bytes/ms`);
+  assert.ok(slowestMs < 110, `a small write took ${slowestMs} ms`);
+  assert.deepEqual(bulk, [true, false]);
+});
+
+test('small writes do not wait for large syncs of a checkpoint', async (t) => {
+  const disks = { 1: { bytesPerMs: 20_000, limitsSyncs: true } };
+  const { slowestMs, bytesPerMs } = await run({
+    replicas: [1],
+    acks: -1,
+    disks,
+    partitions: 4,
+    warmUpMs: 2_000,
+  });
+  t.diagnostic(`${slowestMs} ms, ${bytesPerMs} bytes/ms`);
+  assert.ok(slowestMs < 200, `a small write took ${slowestMs} ms`);
+  assert.ok(bytesPerMs > 0.85 * 10_000, `the backfill wrote ${bytesPerMs} bytes a millisecond`);
+});
 
 test('a backfill fills whole write groups on a disk whose syncs take long', async () => {
   const { bytesPerMs } = await run({

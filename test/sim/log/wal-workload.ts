@@ -1,7 +1,7 @@
 /**
  * Random work for a write-ahead log whose disk may lose power at any time, and a check of what the next start finds. It must find
- * every entry that was reported as durable and not released, in order and unchanged. After these, it may find the first of the
- * entries that were in flight.
+ * every entry that was reported as durable and not released, unchanged and in the order of its partition. After these, it may find
+ * the first of the entries that were in flight.
  */
 import assert from 'node:assert/strict';
 
@@ -178,29 +178,33 @@ export class Workload {
 }
 
 /**
- * Checks that `entries` are a contiguous range of the written lines, with all lines that must be found and the last durable line.
+ * Checks that the entries of each partition are a contiguous range of its written lines, with all lines that must be found and its last
+ * durable line.
  */
 export function check(workload: Workload, entries: readonly string[], context: string): void {
-  const texts = workload.lines.map((line) => line.text);
-  if (entries.length === 0) {
-    assert.deepEqual(workload.mustSee().length, 0, `${context}: all entries are missing`);
-    return;
+  const mustSee = new Set(workload.mustSee());
+  const entriesOf = Map.groupBy(entries, (entry) => entry.slice(0, entry.indexOf(' ')));
+  for (const { id } of workload.models) {
+    const lines = workload.lines.filter(({ partition }) => partition === id);
+    const found = entriesOf.get(`${topic}-${id}`) ?? [];
+    entriesOf.delete(`${topic}-${id}`);
+    const first = lines.findIndex((line) => mustSee.has(line));
+    if (found.length === 0 && first < 0) continue;
+    const last = lines.findLastIndex((line) => line.durable);
+    // Control lines may repeat, so several positions may match.
+    const starts = [...lines.keys()].filter((at) =>
+      found.every((text, index) => lines[at + index]?.text === text),
+    );
+    assert.ok(
+      starts.length > 0,
+      `${context}: the entries of partition ${id} are not a contiguous range of its lines`,
+    );
+    assert.ok(
+      starts.some((start) => (first < 0 || start <= first) && start + found.length > last),
+      `${context}: partition ${id} has ${found.length} lines from ${starts[0]} on, but needs those from ${first} to ${last}`,
+    );
   }
-  // Control lines may repeat, so the position is found by a comparison of the whole range.
-  let start = -1;
-  for (let at = 0; at + entries.length <= texts.length && start < 0; at++) {
-    let same = true;
-    for (let index = 0; index < entries.length && same; index++) same = texts[at + index] === entries[index];
-    if (same) start = at;
-  }
-  assert.ok(start >= 0, `${context}: the entries are not a contiguous range of the written lines`);
-  const end = start + entries.length;
-  for (const line of workload.mustSee()) {
-    const at = workload.lines.indexOf(line);
-    assert.ok(at >= start && at < end, `${context}: line ${at} (${line.kind}) is not in [${start}, ${end})`);
-  }
-  const lastDurable = workload.lines.findLastIndex((line) => line.durable);
-  assert.ok(end > lastDurable, `${context}: ends at ${end}, but ${lastDurable} was reported`);
+  assert.deepEqual([...entriesOf.keys()], [], `${context}: these partitions were never written`);
 }
 
 export async function runWorkload(

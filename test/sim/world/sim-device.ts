@@ -10,6 +10,8 @@ export class SimDevice {
   flushMs = 0;
   /** The bandwidth that all durable writes share. */
   bytesPerMs: number = Infinity;
+  /** If true, the dirty pages of a sync share it too. */
+  limitsSyncs = false;
   #transferredAtMs = 0;
   /** Defined during a stall. Its end calls them. */
   #stalled: (() => void)[] | undefined;

@@ -168,7 +168,7 @@ export class SimDiskFile implements DiskFile {
     this.#assertUsable();
     const disk = this.#disk;
     const image = this.#inode.syncImage();
-    await disk.wait('sync', image.size);
+    await disk.wait('sync', this.#inode.dirtyBytes());
     if (disk.faults.syncFailures > 0) {
       disk.faults.syncFailures--;
       this.#inode.failSync(disk.prng);

@@ -329,7 +329,7 @@ export class SimDisk implements Disk, FileDevice {
       const delayMs = latencyMs?.(kind, bytes) ?? 0;
       await sleep(timers, delayMs);
       if (kind !== 'read' && device?.isSick === true)
-        await device.flush(timers, kind === 'write-durable' ? bytes : 0);
+        await device.flush(timers, kind === 'write-durable' || device.limitsSyncs ? bytes : 0);
     }
     if (this.#dead) await never();
   }

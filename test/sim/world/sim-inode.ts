@@ -148,6 +148,10 @@ export class SimInode {
     this.#durable[index] = this.#cached[index];
   }
 
+  dirtyBytes(): number {
+    return this.#dirtyPages().length * pageBytes;
+  }
+
   isDirty(): boolean {
     return this.#dirtyPages().length > 0 || this.#durableSize !== this.size;
   }

@@ -4,6 +4,8 @@
  * - The next request is sent as soon as all received records are on the disk. The `copy` mode runs ahead of the disk, but gives way to
  *   producers (`catch-ups.ts`).
  * - A request names only followers that have the mode of this fetcher at that moment. The others move to the fetcher of their mode.
+ * - A partition that brings much to a congested disk is a bulk partition, and moves to a second fetcher. So the requests for the other
+ *   partitions do not wait for its records.
  * - A partition that cannot go on, or that is throttled, is left out for a while, and the others continue.
  * - After a failure, the next connection is opened within 50 ms to 1 s, to the address that the broker has then.
  */
@@ -46,6 +48,12 @@ export interface FollowerFetchConfig {
   readonly replicaFetchResponseMaxBytes: number;
 }
 
+export interface FetcherKind {
+  readonly mode: FetchMode;
+  readonly risk: CopyRisk;
+  readonly isBulk: boolean;
+}
+
 export interface FollowerFetcherOptions {
   readonly ports: PeerPorts & {
     readonly clock: Clock;
@@ -61,12 +69,12 @@ export interface FollowerFetcherOptions {
   /** The rate of this broker for replicas that catch up. */
   readonly throttle: ReplicationThrottle;
   readonly catchUp: CatchUps;
-  readonly backlog: Pick<DiskBacklog, 'fetchBytes' | 'bytesMax'>;
+  readonly backlog: Pick<DiskBacklog, 'fetchBytes' | 'bytesMax' | 'isCongested'>;
   /** The present address of a broker; undefined if it is unknown. */
   readonly endpointOf: (broker: BrokerId) => Endpoint | undefined;
   readonly config: () => FollowerFetchConfig;
   readonly riskOf: (follower: PartitionFollower) => CopyRisk;
-  /** The follower belongs to the fetcher of another mode or risk now. */
+  /** The follower belongs to a fetcher of another kind now. */
   readonly reassign: (follower: PartitionFollower) => void;
 }
 
@@ -86,6 +94,9 @@ const unservedMsMax = 5_000;
  * still has less than a quarter of the memory, so the pool can keep the buffers of several.
  */
 const responseShare = 0.19;
+const bulkBytesMin = 64 << 10;
+/** Bulk partitions return together after this time without congestion. Each move may cost a new connection and a new session. */
+const bulkMs = 60_000;
 
 const retryMs = (failures: number): number => backoffMs(failures, retryMsMin, retryMsMax);
 /** The next request begins a new session at once. */
@@ -110,6 +121,7 @@ export class FollowerFetcher implements FollowerSource {
   readonly #leader: BrokerId;
   readonly #mode: FetchMode;
   readonly #risk: CopyRisk;
+  readonly #isBulk: boolean;
   readonly #options: FollowerFetcherOptions;
   readonly #link: LeaderLink;
   readonly #followers = new Map<string, PartitionFollower>();
@@ -125,15 +137,17 @@ export class FollowerFetcher implements FollowerSource {
   #isInterrupted = false;
   #assigningUntil = 0;
   #nextRiskCheckAt = 0;
+  #bulkUntil = 0;
   /** The time from the last request to its response. */
   #fetchMs = 0;
   /** Ends the current pause. */
   #wake: () => void = () => {};
 
-  constructor(leader: BrokerId, mode: FetchMode, risk: CopyRisk, options: FollowerFetcherOptions) {
+  constructor(leader: BrokerId, { mode, risk, isBulk }: FetcherKind, options: FollowerFetcherOptions) {
     this.#leader = leader;
     this.#mode = mode;
     this.#risk = risk;
+    this.#isBulk = isBulk;
     this.#options = options;
     this.#link = new LeaderLink(leader, options.ports);
   }
@@ -151,6 +165,7 @@ export class FollowerFetcher implements FollowerSource {
 
   add(follower: PartitionFollower): void {
     follower.source = this;
+    this.#bulkUntil = this.#now + bulkMs;
     const { key } = follower;
     this.#followers.set(key, follower);
     this.#changed.add(key);
@@ -256,6 +271,8 @@ export class FollowerFetcher implements FollowerSource {
       const busy = this.#mode === 'copy' ? this.#options.ports.disk.untilWritable() : undefined;
       if (busy !== undefined) await busy;
       if (this.#mode === 'copy') this.#passOnChangedRisks();
+      if (this.#isBulk && this.#now > this.#bulkUntil)
+        for (const follower of this.#followers.values()) this.#setBulk(follower, false);
       if (this.#followers.size === 0) return;
       const { replicaFetchMaxBytes } = this.#options.config();
       const fields = session.next(this.#changes(session.isNew), replicaFetchMaxBytes);
@@ -287,6 +304,19 @@ export class FollowerFetcher implements FollowerSource {
     const { riskOf, reassign } = this.#options;
     for (const follower of this.#followers.values())
       if (!follower.hasEnded && riskOf(follower) !== this.#risk) reassign(follower);
+  }
+
+  /** Call it only while no response for the follower is on its way, for the same reason. */
+  #setBulk(follower: PartitionFollower, isBulk: boolean): void {
+    follower.isBulk = isBulk;
+    this.#passOn(follower);
+  }
+
+  #onLargeRecords(follower: PartitionFollower, bytes: number): void {
+    if (this.#mode !== 'durable' || follower.source !== this || !this.#options.backlog.isCongested(bytes))
+      return;
+    if (this.#isBulk) this.#bulkUntil = this.#now + bulkMs;
+    else this.#setBulk(follower, true);
   }
 
   /** The partitions whose state in the session must change; for a new session, all partitions. */
@@ -397,7 +427,9 @@ export class FollowerFetcher implements FollowerSource {
         const { follower, fetchOffset } = named;
         const bytes = wholeRecordBytes(partition.records).length;
         throttle.onCopied(follower, brokerId, bytes);
-        this.#awaitStep(follower, follower.onResponse(fetchOffset, partition, chunk));
+        const step = follower.onResponse(fetchOffset, partition, chunk);
+        this.#awaitStep(follower, step);
+        if (step === 'moved' && bytes > bulkBytesMin) this.#onLargeRecords(follower, processed.bytes + bytes);
         if (this.#mode === 'copy') catchUp.onCopied(this.#risk, follower.stored.log, bytes);
         // The response that begins a copy has old records too.
         else if (follower.fetchMode !== 'copy') catchUp.producers.onRelayed(bytes);

@@ -1,11 +1,12 @@
 // The fetchers of this broker: one for each leader that it follows and each fetch mode. A partition changes its fetch mode when it falls
 // far behind, and when it has caught up. Copies also have a fetcher for each risk, so that none pauses with a less urgent one.
+// Bulk partitions have their own too (`follower-fetcher.ts`).
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import type { LinkReport } from '../../../core/health/health-report.ts';
 import { type CopyRisk, copyRiskOf, type FollowedTopic } from './copy-risk.ts';
-import { FollowerFetcher, type FollowerFetcherOptions } from './follower-fetcher.ts';
-import type { FetchMode, PartitionFollower } from './partition-follower.ts';
+import { type FetcherKind, FollowerFetcher, type FollowerFetcherOptions } from './follower-fetcher.ts';
+import type { PartitionFollower } from './partition-follower.ts';
 
 type FetchersOptions = Omit<FollowerFetcherOptions, 'reassign' | 'riskOf'>;
 
@@ -29,20 +30,22 @@ export class FollowerFetchers {
 
   #assign(follower: PartitionFollower): void {
     if (this.#options.tasks.isStopped) return;
-    const fetcher = this.#fetcherFor(follower.leader, follower.fetchMode, this.#riskOf(follower));
+    const { leader, fetchMode: mode } = follower;
+    const isBulk = follower.isBulk && mode === 'durable';
+    const fetcher = this.#fetcherFor(leader, { mode, risk: this.#riskOf(follower), isBulk });
     this.#fetcherOf.set(follower, fetcher);
     fetcher.add(follower);
   }
 
-  #fetcherFor(leader: BrokerId, mode: FetchMode, risk: CopyRisk): FollowerFetcher {
-    const key = `${leader}/${mode}/${risk}`;
+  #fetcherFor(leader: BrokerId, kind: FetcherKind): FollowerFetcher {
+    const key = `${leader}/${kind.mode}/${kind.risk}/${kind.isBulk}`;
     let fetcher = this.#fetchers.get(key);
     if (fetcher === undefined) {
       const reassign = (follower: PartitionFollower): void => {
         this.stop(follower);
         this.#assign(follower);
       };
-      fetcher = new FollowerFetcher(leader, mode, risk, { ...this.#options, reassign, riskOf: this.#riskOf });
+      fetcher = new FollowerFetcher(leader, kind, { ...this.#options, reassign, riskOf: this.#riskOf });
       this.#fetchers.set(key, fetcher);
     }
     return fetcher;

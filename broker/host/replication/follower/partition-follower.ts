@@ -127,6 +127,7 @@ export class PartitionFollower implements ReadablePartition {
    */
   hasConsumers = false;
   isOutOfSync = false;
+  isBulk = false;
   /** Records below it were written before the last response. */
   #writtenTo = 0;
   /** As of the last response. */

@@ -1,0 +1,48 @@
+// Syncs busy logs before their checkpoint, while the disk is congested.
+//
+// The write-ahead log waits behind a running sync. A checkpoint takes seconds on such a disk, and each log would have megabytes to write
+// at its turn. Early syncs write the same bytes in small parts. They promise nothing: only a checkpoint frees the write-ahead log.
+
+import { DiskError } from '../../common/port/disk.ts';
+import type { DiskBacklog } from './disk-backlog.ts';
+import type { DiskHealth } from './disk-health.ts';
+import type { PartitionLog } from './partition-log.ts';
+
+/** A smaller sync is not worth its operations. */
+const syncBytesMin = 512 << 10;
+
+export class EarlySyncs {
+  readonly #backlog: DiskBacklog;
+  readonly #health: DiskHealth;
+  /** The first one has a sync in flight. */
+  readonly #due = new Set<PartitionLog>();
+
+  constructor(backlog: DiskBacklog, health: DiskHealth) {
+    this.#backlog = backlog;
+    this.#health = health;
+  }
+
+  /** Call it after all writes of a turn, for a log whose batches went into the write-ahead log. */
+  onWritten(log: PartitionLog): void {
+    const unsyncedBytes = log.active.size - log.active.syncedBytes;
+    const backlog = this.#backlog;
+    if (unsyncedBytes < syncBytesMin || !backlog.hasQuickSyncs) return;
+    if (unsyncedBytes < backlog.windowBytes || !backlog.isCongested()) return;
+    const isRunning = this.#due.size > 0;
+    this.#due.add(log);
+    if (!isRunning) void this.#run();
+  }
+
+  async #run(): Promise<void> {
+    const health = this.#health;
+    for (const log of this.#due) {
+      try {
+        if (!log.closed && !health.isClosed && health.state === 'online') await log.active.syncRecords();
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error;
+        health.onWriteFailure(error);
+      }
+      this.#due.delete(log);
+    }
+  }
+}
