@@ -17,7 +17,7 @@ export interface Holder {
 
 /** Further clients share one account for each address. From twice this number on, they share `otherClients`. */
 export const accountsMax = 1_000;
-export const tightShare = 0.75;
+const tightShare = 0.75;
 const slowFactor = 12;
 const refuseFactor = 64;
 

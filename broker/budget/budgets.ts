@@ -1,6 +1,6 @@
 // The budgets of one process, and the pool that they share. A new table changes all limits of memory at once.
 
-import { Budget, tightShare } from './budget.ts';
+import { Budget } from './budget.ts';
 import {
   type BudgetKind,
   type BudgetTable,
@@ -15,8 +15,6 @@ export interface Budgets extends Readonly<Record<BudgetKind, Budget>> {
   /** The memory limit can change. So read it for each use, or call `follow`. */
   readonly table: BudgetTable;
   readonly openFiles: OpenFiles;
-  /** The part of `connections` that has not logged in. Strangers must not make state expire. */
-  readonly strangers: Budget;
   /** Calls `onTable` at once, and with each new table. */
   follow(onTable: (table: BudgetTable) => void): void;
   resize(table: BudgetTable): void;
@@ -25,13 +23,6 @@ export interface Budgets extends Readonly<Record<BudgetKind, Budget>> {
 /** These budgets hold clients back. The others only make work slower. */
 export const clientBudgetKinds: readonly BudgetKind[] = [...stateKinds, ...bufferKinds, 'descriptors'];
 export const budgetKinds: readonly BudgetKind[] = [...clientBudgetKinds, ...workKinds];
-/** The unused part of this state expires early while its budget is tight. */
-export const expiringKinds: readonly BudgetKind[] = ['producers', 'transactions'];
-
-/** State begins to expire while the connections can still grow by this factor. */
-const connectionsGrowth = 17 / 16;
-/** Connections fill a budget of state only to this share. So they cause no refusal and no eviction there. */
-const squeezedShare = 0.8;
 
 export function createBudgets(first: BudgetTable = budgetTable()): Budgets {
   const limits = {} as Record<BudgetKind, () => number>;
@@ -44,7 +35,6 @@ export function createBudgets(first: BudgetTable = budgetTable()): Budgets {
   const all = {
     ...budgets,
     openFiles,
-    strangers: new Budget(),
     table: first,
     follow(onTable: (table: BudgetTable) => void): void {
       followers.push(onTable);
@@ -104,19 +94,5 @@ function limitsOf(
   const lenders = [...state, ...workKinds.map(floorOf)].map((claim) => ({ ...claim, min: 0 }));
   const sharedBytes = trafficKinds.reduce((left, kind) => left - shares[kind].floor, poolBytes);
   setLimit('connections', sharedBytes, lenders);
-
-  // While connections lack room, the budgets of expiring state are tight, until they have freed that room or reach their floor.
-  for (const kind of expiringKinds) {
-    const ownLimit = limits[kind]!;
-    limits[kind] = () => {
-      const usersBytes = budgets.connections.used - budgets.strangers.used;
-      const wanted = Math.min(shares.connections.max, usersBytes * connectionsGrowth);
-      const lacking = wanted - Math.max(shares.connections.floor, leftOf(sharedBytes, lenders));
-      if (lacking <= 0) return ownLimit();
-      const { used } = budgets[kind];
-      const squeezed = Math.ceil(Math.max((used - lacking) / tightShare, used / squeezedShare));
-      return Math.min(ownLimit(), Math.max(shares[kind].floor, squeezed));
-    };
-  }
   return limits;
 }

@@ -7,12 +7,9 @@
 //
 // Unnamed connections displace only each other, so strangers cannot close the connection of a user.
 // The connections of nodes use the reserve, and are never closed.
-//
-// Unused producers and transactional ids expire before a connection closes. That takes time, so connections may overdraw meanwhile.
 
-import type { Clock } from '../../../common/port/clock.ts';
 import type { Budget } from '../../budget/budget.ts';
-import { type Budgets, expiringKinds } from '../../budget/budgets.ts';
+import type { Budgets } from '../../budget/budgets.ts';
 import { type ClientKey, clientKey } from '../../budget/client-key.ts';
 import { connectionBudgetLimits as limits } from '../../limits.ts';
 import { type BudgetedConnection, ClientConnections, type CountedConnection } from './client-connections.ts';
@@ -23,13 +20,11 @@ interface ChargedConnection extends CountedConnection {
   readonly memoryAccount: ClientKey;
 }
 
-export const overdraftMs = 300_000;
 const closesPerSweepMax = 256;
 const nodeAddressesMax = 1_000;
 
 export class ConnectionBudget {
   readonly #budgets: Budgets;
-  readonly #clock: Pick<Clock, 'monotonic'>;
   readonly #charged = new Map<BudgetedConnection, ChargedConnection>();
   readonly #unnamed = new ClientConnections(limits.unnamedIdleMs);
   readonly #named = new ClientConnections(limits.namedIdleMs);
@@ -37,10 +32,8 @@ export class ConnectionBudget {
   readonly #nodeAddresses = new Set<string>();
   /** So many unnamed connections always fit. */
   readonly #unnamedMin: number;
-  #overdraftEndsAt = Infinity;
 
-  constructor(budgets: Budgets, clock: Pick<Clock, 'monotonic'>) {
-    this.#clock = clock;
+  constructor(budgets: Budgets) {
     this.#budgets = budgets;
     const { files, shares } = budgets.table;
     const fitting = Math.min(files.peers, shares.descriptors.max, shares.connections.max / limits.tlsBytes);
@@ -83,17 +76,13 @@ export class ConnectionBudget {
     if (charged === undefined) return;
     this.#charged.delete(connection);
     charged.group.remove(charged);
-    if (charged.group === this.#unnamed) this.#budgets.strangers.release(charged.bytes);
     this.#budgets.descriptors.release(1, charged.descriptorAccount);
     this.#budgets.connections.release(charged.bytes, charged.memoryAccount);
   }
 
   /** The limits fall when the broker needs what it has lent. Idle connections then close. */
   sweep(): void {
-    const { connections, descriptors, openFiles } = this.#budgets;
-    if (connections.room === 0)
-      this.#overdraftEndsAt = Math.min(this.#overdraftEndsAt, this.#clock.monotonic() + overdraftMs);
-    else if (connections.room > connections.limit / 32) this.#overdraftEndsAt = Infinity;
+    const { descriptors, openFiles } = this.#budgets;
     for (let count = 0; count < closesPerSweepMax; count++) {
       const budget = this.#exceeded(0, 0);
       if (budget === undefined) return;
@@ -115,7 +104,6 @@ export class ConnectionBudget {
     };
     this.#charged.set(counted.connection, charged);
     group.add(charged);
-    if (group === this.#unnamed) this.#budgets.strangers.charge(counted.bytes);
     return charged;
   }
 
@@ -150,16 +138,6 @@ export class ConnectionBudget {
   #exceeded(ignoredCount: number, ignoredBytes: number): Budget | undefined {
     const { descriptors, connections } = this.#budgets;
     if (descriptors.used - ignoredCount > descriptors.limit) return descriptors;
-    const excessBytes = connections.used - ignoredBytes - connections.limit;
-    return excessBytes > 0 && excessBytes > this.#overdraftBytes() ? connections : undefined;
-  }
-
-  /** The memory that an expiry may still give to connections. The reserve for garbage covers it. */
-  #overdraftBytes(): number {
-    if (this.#clock.monotonic() >= this.#overdraftEndsAt) return 0;
-    const { shares, reserves } = this.#budgets.table;
-    let bytes = 0;
-    for (const kind of expiringKinds) bytes += Math.max(0, this.#budgets[kind].used - shares[kind].floor);
-    return Math.min(bytes, reserves.garbage, shares.connections.max - this.#budgets.connections.limit);
+    return connections.used - ignoredBytes > connections.limit ? connections : undefined;
   }
 }

@@ -9,7 +9,7 @@ import { ampleLimits, budgetTable } from '../../budget/budget-table.ts';
 import { type Budgets, createBudgets } from '../../budget/budgets.ts';
 import { clientKey } from '../../budget/client-key.ts';
 import { connectionBudgetLimits as limits } from '../../limits.ts';
-import { ConnectionBudget, overdraftMs } from './connection-budget.ts';
+import { ConnectionBudget } from './connection-budget.ts';
 import { LoginQueue } from './login-queue.ts';
 
 class NotingConnection {
@@ -27,7 +27,6 @@ class NotingConnection {
 
 const openCount = (all: readonly NotingConnection[]): number => all.filter(({ isOpen }) => isOpen).length;
 const mib = 2 ** 20;
-const stoppedClock = { monotonic: () => 0 as MonotonicMs };
 const halfGiB = (): Budgets => createBudgets(budgetTable({ ...ampleLimits, memoryBytes: 512 * mib }));
 const tiny = (): Budgets => createBudgets(budgetTable(ampleLimits, { descriptors: 40 }));
 
@@ -45,7 +44,7 @@ function connect(budget: ConnectionBudget, count: number, clientId?: string): No
 
 test('a leaking client is refused and named, and gives way to a client from the same address', () => {
   const budgets = tiny();
-  const budget = new ConnectionBudget(budgets, stoppedClock);
+  const budget = new ConnectionBudget(budgets);
   const named = new Set<string>();
   budgets.descriptors.onMeasure = (client) => void named.add(client);
   const old = connect(budget, 2, 'old');
@@ -58,7 +57,7 @@ test('a leaking client is refused and named, and gives way to a client from the 
 });
 
 test('a client with the name of the leaking one keeps its connections in use, and replaces idle ones', () => {
-  const budget = new ConnectionBudget(tiny(), stoppedClock);
+  const budget = new ConnectionBudget(tiny());
   const used = connect(budget, 10, 'rdkafka');
   const leaked = connect(budget, 50, 'rdkafka');
   for (const one of leaked) one.idleMs = limits.namedIdleMs;
@@ -66,7 +65,7 @@ test('a client with the name of the leaking one keeps its connections in use, an
 });
 
 test('silent connections displace only each other', () => {
-  const budget = new ConnectionBudget(tiny(), stoppedClock);
+  const budget = new ConnectionBudget(tiny());
   const users = connect(budget, 40, 'user');
   const silent = connect(budget, 100);
   for (const one of [...users, ...silent]) one.idleMs = 500_000;
@@ -75,7 +74,7 @@ test('silent connections displace only each other', () => {
 
 test('memory limits the connections, and idle ones give it back when state grows', () => {
   const budgets = createBudgets(budgetTable({ ...ampleLimits, memoryBytes: 128 << 20 }));
-  const budget = new ConnectionBudget(budgets, stoppedClock);
+  const budget = new ConnectionBudget(budgets);
   const fitting = (): number => Math.floor(budgets.connections.limit / limits.tlsBytes);
   const leaked = connect(budget, 2_000, 'leak');
   const before = fitting();
@@ -130,7 +129,7 @@ test('unfinished logins hold the queue, until one ends or has been silent for to
 
 test('a burst of requests and responses closes no connection, and refuses none', () => {
   const budgets = createBudgets(budgetTable({ ...ampleLimits, memoryBytes: 512 << 20 }));
-  const budget = new ConnectionBudget(budgets, stoppedClock);
+  const budget = new ConnectionBudget(budgets);
   const old = connect(budget, 1_000, 'app');
   for (const one of [budgets.responses, budgets.requests]) one.charge(one.room + (1 << 20));
   const added = connect(budget, 10, 'app');
@@ -166,59 +165,25 @@ test('the places for distant clients grow with their successes, and shrink when 
 test('3,000 connections with TLS fit into 512 MiB', () => {
   const budgets = halfGiB();
   budgets.topics.charge(mib);
-  assert.equal(openCount(connect(new ConnectionBudget(budgets, stoppedClock), 3_000, 'app')), 3_000);
+  assert.equal(openCount(connect(new ConnectionBudget(budgets), 3_000, 'app')), 3_000);
 });
 
-/** 2,600 idle connections beside 70 MiB of state that may expire. */
-function besideState(): { budgets: Budgets; openAfter: (ms: number) => number } {
+test('a leak of connections makes no state expire, and gets the room of state that has gone', () => {
   const budgets = halfGiB();
-  let nowMs = 0;
-  const budget = new ConnectionBudget(budgets, { monotonic: () => nowMs as MonotonicMs });
-  budgets.producers.charge(40 * mib);
-  budgets.transactions.charge(30 * mib);
-  assert.deepEqual([budgets.producers.isTight, budgets.transactions.isTight], [false, false]);
-  const all = connect(budget, 2_600, 'app');
-  for (const one of all) one.idleMs = limits.namedIdleMs;
-  const openAfter = (ms: number): number => {
-    nowMs += ms;
-    for (let count = 0; count < 4; count++) budget.sweep();
-    return openCount(all);
-  };
-  return { budgets, openAfter };
-}
-
-test('unused state expires before a connection closes, and only as much of it as needed', () => {
-  const { budgets, openAfter } = besideState();
   const { producers, transactions } = budgets;
-  assert.equal(openAfter(0), 2_600);
-  for (const state of [producers, transactions]) while (state.isTight) state.release(1_000);
-  assert.equal(openAfter(overdraftMs), 2_600);
-  assert.ok(producers.used + transactions.used > 33 * mib);
-  assert.ok(budgets.connections.room > 0);
-});
-
-test('connections refuse and evict no state in use, and their overdraft ends', () => {
-  const { budgets, openAfter } = besideState();
-  const { producers, connections } = budgets;
-  assert.equal(openAfter(0), 2_600);
-  assert.ok(producers.isTight && producers.room > 0);
-  const all = clientKey('all');
+  const budget = new ConnectionBudget(budgets);
+  producers.charge(40 * mib);
+  transactions.charge(30 * mib);
+  const served = openCount(connect(budget, 3_000, 'leak'));
+  assert.ok(served > 2_000 && served < 3_000, `${served} connections`);
+  assert.deepEqual([producers.isTight, transactions.isTight], [false, false]);
   producers.release(40 * mib);
-  assert.notEqual(producers.admit(200, producers.charge(40 * mib, all)), 'refuse');
-  assert.equal(openAfter(overdraftMs), Math.floor(connections.limit / limits.tlsBytes));
-  assert.ok(connections.limit < 140 * mib);
-});
-
-test('connections without a login make no state expire', () => {
-  const budgets = halfGiB();
-  budgets.producers.charge(70 * mib);
-  connect(new ConnectionBudget(budgets, stoppedClock), 3_000);
-  assert.deepEqual([budgets.connections.room, budgets.producers.isTight], [0, false]);
+  assert.equal(openCount(connect(budget, 500, 'leak')), 500);
 });
 
 test('clients borrow unused descriptors, and lose them also in use when the broker needs them', () => {
   const budgets = createBudgets(budgetTable({ ...ampleLimits, openFiles: 1_024 }));
-  const budget = new ConnectionBudget(budgets, stoppedClock);
+  const budget = new ConnectionBudget(budgets);
   const { openFiles, descriptors } = budgets;
   assert.equal(descriptors.limit, 544);
   let segments = 12;

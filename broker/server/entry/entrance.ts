@@ -32,7 +32,7 @@ export class Entrance {
     tasks: Tasks,
     clients?: ClientTracking,
   ) {
-    this.#budget = new ConnectionBudget(ports.budgets, ports.clock);
+    this.#budget = new ConnectionBudget(ports.budgets);
     this.#clientLogins = new LoginQueue(ports.clock, ports.timers.budget, tasks);
     this.#nodeLogins = new LoginQueue(ports.clock, ports.timers.budget, tasks);
     this.#clients = clients;
