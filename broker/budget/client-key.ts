@@ -30,6 +30,8 @@ export function clientKey(address: string, user: string = '*', clientId: string 
 export interface ClientRequest {
   readonly clientId: string | null;
   readonly connection: { readonly remoteAddress: string; readonly principal: Principal };
+  /** Set it with a refusal, so that the response is held. */
+  isRefused?: boolean;
 }
 
 export const clientOfRequest = ({ connection, clientId }: ClientRequest): ClientKey =>

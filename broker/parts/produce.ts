@@ -82,13 +82,12 @@ export function producePath(context: BrokerContext, { replicas, membership }: Pa
 
 export function producePart(
   context: BrokerContext,
-  { partitionVerifier, clientImage, replicas }: PartitionsPart,
+  { partitionVerifier, clientImage }: PartitionsPart,
   { handler, stranded, stuck }: ProducePath,
   parts: readonly Part[],
 ): Part {
   const { metadata, deadlines, ports } = context;
-  const evicted = evictedProducerGate({ replicas, tasks: context.tasks.child('evicted-producers') });
-  const gates = [evicted, ...parts.flatMap(({ gate }) => gate ?? [])];
+  const gates = [evictedProducerGate, ...parts.flatMap(({ gate }) => gate ?? [])];
   const [unreservedNames] = parts.flatMap((part) => part.unreservedNames ?? []);
   const topicMemory = new TopicMemory(ports.budgets.topics, context.brokerId);
   return {

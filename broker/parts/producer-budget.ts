@@ -14,10 +14,9 @@ const watchMs = 2_000;
 const restMs = 60_000;
 
 /** It must follow the parts whose gates redirect batches. */
-export function producerBudgetPart(context: BrokerContext, { replicas }: PartitionsPart): Part {
+export function producerBudgetPart(context: BrokerContext, { replicas: { store } }: PartitionsPart): Part {
   const { budgets, logger, clock } = context.ports;
   const budget = budgets.producers;
-  const { store } = replicas;
   const memory = store.producerMemory;
   const tasks = context.tasks.child('producer-budget');
   const holders = new RecentHolders(budget);
@@ -39,7 +38,7 @@ export function producerBudgetPart(context: BrokerContext, { replicas }: Partiti
     return memory.hasLargeLog ? watchMs : Infinity;
   };
   return {
-    gate: new NewProducerGate(budget, holders, { replicas, tasks }),
+    gate: new NewProducerGate(budget, holders, tasks),
     onListening: () => {
       const loop = tasks.repeat(memory.hasLargeLog ? 0 : Infinity, pass);
       memory.onLargeLogGrown = () => {

@@ -17,6 +17,7 @@ import type { ConnectionServices } from './connection/connection-services.ts';
 import type { ClientTracking } from './clients/client-tracker.ts';
 import { type ConnectionBounds, ConnectionTable } from './connection/connection-table.ts';
 import { Dispatcher } from './dispatch.ts';
+import { HeldRefusals } from './held-refusals.ts';
 import { Entrance } from './entry/entrance.ts';
 import { KafkaListener } from './connection/listener.ts';
 import { listenerBounds } from './connection/listener-bounds.ts';
@@ -131,6 +132,7 @@ export class KafkaEndpoint {
       throttling,
       clients: options.clients,
       entrance,
+      refusals: new HeldRefusals(checks),
       certificateIds: () => options.config().sslClientCertificateIds,
     };
   }

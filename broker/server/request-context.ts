@@ -67,6 +67,8 @@ export interface RequestContext extends SlicedRequest {
   conversionMs?: number | undefined;
   /** A handler sets it if the sending of its response is long work, as for old records beside producers. */
   givesWay?: boolean;
+  /** A budget sets it when it refuses the request or one of its batches. The response is then held (`held-refusals.ts`). */
+  isRefused?: boolean;
   /** A handler that waits for records sets it. The connection calls it when the client closes, perhaps several times. */
   respondNow?: (() => void) | undefined;
   /**

@@ -19,8 +19,6 @@ export class ProducerMemory {
   readonly #budget: Budget;
   readonly #expiryTime: () => number;
   readonly #states = new Set<ProducerState>();
-  /** The states that may have the note of an eviction. */
-  readonly #noted = new Set<ProducerState>();
   /** The use after an attempt that has not reached the limit, plus a margin. It prevents an attempt for each batch. */
   #retryAbove = 0;
   #isEvicting = false;
@@ -38,16 +36,6 @@ export class ProducerMemory {
   /** Only a large log loses producers for lack of memory. */
   get hasLargeLog(): boolean {
     return this.#states.values().some(isLarge);
-  }
-
-  /** True if a log may refuse evicted producers. Each Produce request asks. */
-  get hasEvicted(): boolean {
-    if (this.#noted.size === 0) return false;
-    for (const state of this.#noted) {
-      if (state.evictedUpTo >= 0) return true;
-      this.#noted.delete(state);
-    }
-    return false;
   }
 
   /** Expires idle producers until the budget has room, or no more are idle. Yields where the work may pause. */
@@ -71,13 +59,11 @@ export class ProducerMemory {
 
   remove(state: ProducerState): void {
     if (this.#states.delete(state)) this.#budget.release(state.bytes);
-    this.#noted.delete(state);
     state.onResized = undefined;
   }
 
   #onResized(state: ProducerState, addedBytes: number): void {
     const budget = this.#budget;
-    if (state.evictedUpTo >= 0) this.#noted.add(state);
     if (addedBytes < 0) return budget.release(-addedBytes);
     budget.charge(addedBytes);
     if (this.#isEvicting) return;

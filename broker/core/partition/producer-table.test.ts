@@ -111,7 +111,7 @@ test('an early expiry takes the producers that are idle longest in all logs, and
   assert.ok(oldest! > 4_200 && oldest! < 4_500, `the oldest is ${oldest}`);
   assert.equal(others.length, 10_999 - oldest!);
   Array.from(memory.relieve(0));
-  assert.deepEqual([left()[1], left().length, memory.hasEvicted], [10_000, 1_001, false]);
+  assert.deepEqual([left()[1], left().length, states[0]!.evictedUpTo], [10_000, 1_001, -1]);
 });
 
 test('a producer that writes during an early expiry stays', () => {

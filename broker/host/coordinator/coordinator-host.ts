@@ -36,7 +36,6 @@ import { undeleteVersion } from '../../core/metadata/features.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
 import type { Budget } from '../../budget/budget.ts';
 import type { Budgets } from '../../budget/budgets.ts';
-import { HeldRefusals } from '../held-refusals.ts';
 import { StoredMemory } from '../../budget/stored-memory.ts';
 import { clientKey, type ClientRequest } from '../../budget/client-key.ts';
 import { growthOf } from '../../core/group/group-growth.ts';
@@ -99,8 +98,6 @@ export class CoordinatorHost {
     const dependencies = {
       ...options,
       memory,
-      refusals: new HeldRefusals(options.tasks),
-      onShortage: () => this.#shards.sweepSoon(),
       losses: this.#losses,
       store: replicas.store,
       scheduleFlush: () => replicas.scheduleFlush(),

@@ -3,7 +3,7 @@
 
 import { assert } from '../../../common/base/assert.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
-import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
+import type { Tasks } from '../../../common/flow/tasks.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
@@ -30,15 +30,11 @@ export interface CoordinatorShardsOptions<OneShard> {
   readonly sweepIntervalMs: () => number;
 }
 
-/** A sweep reads all state, so a shortage causes at most one in this time. */
-const earlySweepMs = 30_000;
-
 export class CoordinatorShards<OneShard extends Shard> {
   readonly #options: CoordinatorShardsOptions<OneShard>;
   /** By partition. */
   readonly #shards = new Map<number, OneShard>();
   readonly #tasks: Tasks;
-  #sweeps: Loop | undefined;
 
   constructor(options: CoordinatorShardsOptions<OneShard>) {
     this.#options = options;
@@ -49,15 +45,10 @@ export class CoordinatorShards<OneShard extends Shard> {
   start(): void {
     this.reconcile();
     const { sweepIntervalMs } = this.#options;
-    this.#sweeps = this.#tasks.repeat(sweepIntervalMs(), () => {
+    this.#tasks.repeat(sweepIntervalMs(), () => {
       for (const shard of this.all()) shard.sweep((portion) => void this.#tasks.after(0, portion));
       return sweepIntervalMs();
     });
-  }
-
-  /** Call it while memory is short. Dead state, such as a group without members and offsets, stays until a sweep. */
-  sweepSoon(): void {
-    this.#sweeps?.wake(earlySweepMs);
   }
 
   /** Call it after `ReplicaManager` has applied the same delta. */

@@ -29,14 +29,10 @@ import { applyObserved } from './observed-apply.ts';
 import type { AnswerToken } from '../../../common/base/machine.ts';
 import { LogMemory, slowedMs, type StoredMemory } from '../../budget/stored-memory.ts';
 import { type ClientKey, clientKey, clientOfRequest, type ClientRequest } from '../../budget/client-key.ts';
-import type { HeldRefusals } from '../held-refusals.ts';
 import { growthOf } from '../../core/group/group-growth.ts';
 
 export interface GroupShardDependencies extends ShardDependencies {
   readonly memory: StoredMemory;
-  readonly refusals: HeldRefusals;
-  /** The budget has slowed or refused a client. */
-  readonly onShortage: () => void;
   readonly observer: GroupObserver;
   readonly config: GroupConfig;
   readonly catalog: TopicCatalog;
@@ -137,22 +133,19 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
     command: GroupCommands[Name]['command'],
   ): Promise<Answered<GroupCommands[Name]['response']>> {
     const { machine } = this;
-    const { memory: all, nodeTasks, refusals, onShortage } = this.#dependencies;
+    const { memory: all, nodeTasks } = this.#dependencies;
     let client: ClientKey | undefined;
     const payer = (): ClientKey => (client ??= sender ? clientOfRequest(sender) : clientKey('', '', name));
     const bytes = machine !== undefined && all.budget.isTight ? growthOf(machine.view, name, command) : 0;
     const isKnown = machine?.anyGroup(groupId) !== undefined;
     const admission =
       bytes === 0 ? 'go' : all.admit(bytes, payer(), isKnown ? this.memory.heldIn(groupId) : Infinity);
-    if (admission !== 'go') onShortage();
     if (admission === 'refuse') {
       all.budget.note('refused', payer());
-      const refusal = new CoordinatorRefusal(errorCode.COORDINATOR_LOAD_IN_PROGRESS);
       // A broker relays and retries the commits of version 0, on one connection for all its clients.
       const isRelayed = name === 'commit' && (command as CommitCommand).apiVersion === 0;
-      if (sender === undefined || isRelayed) return Promise.resolve(refusal);
-      // The command is not decided after the hold, because it could then undo a later commit.
-      return refusals.hold(sender, bytes).then(() => refusal);
+      if (sender !== undefined && !isRelayed) sender.isRefused = true;
+      return Promise.resolve(new CoordinatorRefusal(errorCode.COORDINATOR_LOAD_IN_PROGRESS));
     }
     this.memory.payer = sender === undefined && isKnown ? undefined : payer;
     const answer = this.ask(name, command, token);

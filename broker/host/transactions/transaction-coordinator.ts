@@ -7,7 +7,6 @@ import type { BrokerId, ProducerId } from '../../../common/base/brand.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import { transactionLevel } from '../../core/metadata/features.ts';
-import { partitionsBytes } from '../../core/txn/transaction-memory.ts';
 import { hasAll, type PartitionsCommand } from '../../core/txn/transaction-partitions.ts';
 import {
   isExhausted,
@@ -48,7 +47,6 @@ import { MarkerSender } from './marker-sender.ts';
 import { listedTransactions } from './transaction-listing.ts';
 import { TxnShard } from './txn-shard.ts';
 import { TransactionBudget } from './transaction-budget.ts';
-import type { BudgetAnswer } from '../../budget/budget.ts';
 import type { Budgets } from '../../budget/budgets.ts';
 import {
   type ClientKey,
@@ -56,7 +54,6 @@ import {
   type ClientRequest,
   unknownClient,
 } from '../../budget/client-key.ts';
-import { HeldRefusals } from '../held-refusals.ts';
 import { slowedMs } from '../../budget/recent-holders.ts';
 
 export interface TransactionCoordinatorOptions {
@@ -99,7 +96,6 @@ export class TransactionCoordinator {
   readonly #time: DeadlineClock;
   readonly #markers: MarkerSender;
   readonly #budget: TransactionBudget;
-  readonly #refusals: HeldRefusals;
   readonly #shards: CoordinatorShards<TxnShard>;
 
   constructor(options: TransactionCoordinatorOptions) {
@@ -118,7 +114,6 @@ export class TransactionCoordinator {
       transactionVersion: () => transactionLevel(metadata.image().features),
     };
     this.#budget = new TransactionBudget({ ...options, config, shards: () => this.#shards });
-    this.#refusals = new HeldRefusals(options.tasks);
     const dependencies = {
       ...options,
       store: replicas.store,
@@ -169,25 +164,19 @@ export class TransactionCoordinator {
       const known = shard.machine?.transaction(transactionalId);
       const isNeeded = known === undefined ? shard.state === 'active' : isExhausted(known);
       const isNew = isNeeded && known === undefined;
-      if (isNew && !(await this.#admitId(shard, transactionalId, sender))) return this.#refuse(client);
+      const admission = isNew ? this.#budget.admitId(transactionalId, client) : 'go';
+      if (admission === 'refuse') {
+        sender.isRefused = true;
+        return this.#refuse(client);
+      }
+      if (admission === 'slow') {
+        this.#options.budgets.transactions.note('slowed', client);
+        await this.#options.tasks.sleep(slowedMs);
+      }
       const freshProducerId = await this.#freshProducerId(isNeeded);
       if (isNew) this.#budget.onAdmitted(transactionalId, client);
       return shard.ask('initProducer', { transactionalId, timeoutMs, current, freshProducerId });
     });
-  }
-
-  /** Expiry may make room while the request waits. */
-  async #admitId(shard: TxnShard, transactionalId: string, sender: ClientRequest): Promise<boolean> {
-    const client = clientOfRequest(sender);
-    const admission = (): BudgetAnswer => this.#budget.admitId(transactionalId, client);
-    if (admission() === 'slow') {
-      this.#options.budgets.transactions.note('slowed', client);
-      await this.#options.tasks.sleep(slowedMs);
-    }
-    if (admission() !== 'refuse') return true;
-    await this.#refusals.hold(sender, transactionalId.length);
-    // The client may have given up, and got the id on another connection. This request would fence it.
-    return shard.machine?.transaction(transactionalId) === undefined && admission() !== 'refuse';
   }
 
   /** Clients retry after this code, without a search for another coordinator. */
@@ -213,15 +202,13 @@ export class TransactionCoordinator {
     return isNeeded ? this.#options.producerIds.next() : noProducerId;
   }
 
-  /** `sender` is undefined for the leader of a partition. Its refusal is not held, because other transactions wait behind its request. */
-  addPartitions(command: PartitionsCommand, sender?: ClientRequest): Promise<ErrorCode | CoordinatorRefusal> {
+  addPartitions(command: PartitionsCommand): Promise<ErrorCode | CoordinatorRefusal> {
     return this.#ask(command.transactionalId, (shard) => {
       const known = shard.machine?.transaction(command.transactionalId);
       const hasRoom = known === undefined || this.#budget.mayAddPartitions(known.state === 'Ongoing');
       if (hasRoom || hasAll(known.partitions, command.topics)) return shard.ask('addPartitions', command);
-      if (sender === undefined) return Promise.resolve(this.#refuse(unknownClient));
-      const refusal = this.#refuse(clientOfRequest(sender));
-      return this.#refusals.hold(sender, partitionsBytes(command.topics)).then(() => refusal);
+      // The refusal is not held. It may be for the leader of a partition, and other transactions wait behind its request.
+      return Promise.resolve(this.#refuse(unknownClient));
     });
   }
 

@@ -117,7 +117,7 @@ export class ConnectionRequests {
     this.isUsed ||= request.route.api.key !== apiKey.ApiVersions;
     const answer = this.#settle(request, () => dispatcher.handle(request));
     throttle?.onHandled(request);
-    if (answer instanceof Promise) this.#await(request, answer);
+    if (answer instanceof Promise || request.isRefused) this.#await(request, Promise.resolve(answer));
     else this.#answer(request, answer);
     this.#releaseLarge();
     return request.joined?.end ?? frame.end;
@@ -208,7 +208,11 @@ export class ConnectionRequests {
       request.waitingCost = memoryOfRequest(request.route.cost, request.bytes, ownBody);
     this.#charge(request, request.waitingCost);
     answer.then(
-      (value) => this.#answerLater(request, () => value),
+      (value) => {
+        const held = request.isRefused ? this.#services.refusals?.hold(request) : undefined;
+        if (held === undefined) this.#answerLater(request, () => value);
+        else void held.then(() => this.#answerLater(request, () => value));
+      },
       (error: unknown) => this.#answerLater(request, () => this.#services.dispatcher.fail(request, error)),
     );
   }

@@ -7,6 +7,7 @@ import type { Tracer } from '../../../common/port/tracer.ts';
 import type { AdmissionQueue } from './admission-queue.ts';
 import type { Dispatcher } from '../dispatch.ts';
 import type { Entrance } from '../entry/entrance.ts';
+import type { HeldRefusals } from '../held-refusals.ts';
 import type { LogLimiter } from '../log-limiter.ts';
 import type { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
 import type { RequestMemory } from './request-memory.ts';
@@ -41,6 +42,8 @@ export interface ConnectionServices {
   readonly clients?: ClientTracking | undefined;
   /** Without it, connections have no budget, and logins no queue. */
   readonly entrance?: Entrance;
+  /** Without it, the refusals of budgets leave at once. */
+  readonly refusals?: HeldRefusals;
   /** `ssl.client.certificate.ids`. */
   readonly certificateIds?: () => readonly string[];
   /** Creates spans for sampled requests. Undefined while tracing is disabled. */

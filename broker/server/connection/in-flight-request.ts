@@ -50,6 +50,7 @@ export class InFlightRequest implements RequestContext {
   slicer: RequestSlicer | undefined;
   slicedMs: number | undefined;
   givesWay = false;
+  isRefused = false;
   /** Its charge in the budget for requests, while it waits. */
   waitingCost = 0;
   respondNow: (() => void) | undefined;

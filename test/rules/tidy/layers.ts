@@ -38,7 +38,6 @@ const host = [
   'on-demand.ts',
   'metadata',
   'deadline-clock.ts',
-  'held-refusals.ts',
   'trusted-clock.ts',
   'node-health.ts',
   'disk-watch',

@@ -153,27 +153,6 @@ test('the refusal of a join is held for three seconds', () =>
     assert.equal(Math.floor((cluster.nowMs - askedMs) / 1_000), 3);
   }));
 
-test('groups without members and offsets go soon after a refusal, and groups with offsets stay', () =>
-  LeakCluster.play(async (cluster) => {
-    await leakUntilRefused(cluster, async (client, groupId) => {
-      const heartbeat = async (memberEpoch: number): Promise<string> => {
-        const joining = { rebalanceTimeoutMs: 60_000, subscribedTopicNames, topicPartitions: [] };
-        const request = consumerGroupHeartbeatRequest({
-          groupId: groupId.padEnd(4_000, 'x'),
-          memberId: 'm',
-          memberEpoch,
-          ...(memberEpoch === 0 && joining),
-        });
-        return errorName((await client.request(consumerGroupHeartbeatApi, 1, request)).errorCode);
-      };
-      const joined = await heartbeat(0);
-      return joined === 'NONE' ? heartbeat(-1) : joined;
-    });
-    await cluster.world.sleep(30_000);
-    assert.equal(cluster.broker(cluster.coordinator).budgets.groups.isTight, false);
-    assert.deepEqual(await cluster.leaker.committed('old', orders, [0]), [1]);
-  }));
-
 test('a coordinator serves groups above its budget, and their deletion makes room again', () =>
   LeakCluster.play(async (cluster) => {
     const { leaker, newcomer } = cluster;

@@ -68,19 +68,17 @@ story('the retry of an evicted batch gets no sequence error after a later batch'
   assert.equal(await cluster.write(leaker, 0, 2), 201);
 });
 
-story('a refused batch is held first, for a part of its timeout', [tiny], async (cluster) => {
+story('the refusal of a new or an evicted producer is held for three seconds', [tiny], async (cluster) => {
   await cluster.create(orders, [1]);
   const count = await cluster.leakProducers(400);
-  const heldMs = async (producerId: number, baseSequence: number, timeoutMs: number): Promise<number> => {
-    const batch = batchOf([record('x')], { producerId, producerEpoch: 0, baseSequence });
+  const heldSeconds = async (producerId: number, baseSequence: number): Promise<number> => {
     const sentAt = cluster.nowMs;
-    const answer = await cluster.clientAt(leaker, 1).produce(orders, batch, { timeoutMs });
-    assert.equal(errorName(answer.errorCode), noRoom);
-    return Math.round((cluster.nowMs - sentAt) / 1_000) * 1_000;
+    assert.equal(await cluster.write(leaker, producerId, baseSequence), noRoom);
+    return Math.round((cluster.nowMs - sentAt) / 1_000);
   };
-  assert.deepEqual([await heldMs(count, 0, 30_000), await heldMs(count, 0, 3_000)], [5_000, 1_000]);
+  assert.equal(await heldSeconds(count, 0), 3);
   cluster.log(1).producers.evictOldest();
-  assert.deepEqual([await heldMs(0, 1, 30_000), await heldMs(0, 1, 3_000)], [5_000, 1_000]);
+  assert.equal(await heldSeconds(0, 1), 3);
 });
 
 story('the requests that a connection has in flight are held together', [], async (cluster) => {
@@ -98,7 +96,7 @@ story('the requests that a connection has in flight are held together', [], asyn
   for (const attempt of ['first', 'second']) {
     const sentAt = cluster.nowMs;
     assert.deepEqual(new Set(await Promise.all([1, 2, 3, 4, 5].map(send))), new Set([noRoom]));
-    assert.equal(Math.round((cluster.nowMs - sentAt) / 1_000), 5, attempt);
+    assert.equal(Math.round((cluster.nowMs - sentAt) / 1_000), 3, attempt);
   }
   connection.close();
 });

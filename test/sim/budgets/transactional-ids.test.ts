@@ -92,40 +92,17 @@ test('an id that is used after it was chosen for expiry stays', () =>
     assert.ok(await jobs.knows('job-1'));
   }));
 
-/** Returns the name of the first error code, and the whole seconds that this request has taken. */
-async function firstError(
-  { world }: CheckpointedJobs,
-  attempt: (number: number) => Promise<string>,
-): Promise<[string, number] | undefined> {
-  for (let number = 1; number < 100; number++) {
-    const askedMs = world.timers.nowMs;
-    const code = await attempt(number);
-    if (code !== 'NONE') return [code, Math.floor((world.timers.nowMs - askedMs) / 1_000)];
-  }
-  return undefined;
-}
-
-test('the refusal of a new id is held for three seconds, and room that appears meanwhile lets it in', () =>
+test('the refusal of a new id is held for three seconds, and its retry finds the room that appears meanwhile', () =>
   CheckpointedJobs.play(roomFor(40), async (jobs) => {
     const init = async (number: number): Promise<string> =>
       (await new RawProducer(jobs.client, `job-${number}`).initOnce({})).code;
-    assert.deepEqual(await firstError(jobs, init), [refused, 3]);
+    let number = 1;
+    while (number < 100 && (await init(number)) === 'NONE') number++;
     await jobs.world.sleep(100);
-    const held = init(1_000);
+    const askedMs = jobs.world.timers.nowMs;
+    const held = init(number);
     await jobs.world.sleep(1_000);
     jobs.budget.release(6_000);
-    assert.equal(await held, 'NONE');
-  }));
-
-test('the refusal of a new transaction is held for a producer, but not for the leader of a partition', () =>
-  CheckpointedJobs.play(roomFor(40), async (jobs) => {
-    await run(jobs, 'job-', 25);
-    const begin = (version: number) => async (number: number) => {
-      const producer = new RawProducer(jobs.client, `job-${number}`);
-      return (await producer.add(await producer.init(), { [topic]: [0] }, { version }))[0]!;
-    };
-    await jobs.world.sleep(1_000);
-    assert.deepEqual(await firstError(jobs, begin(3)), [refused, 3]);
-    await jobs.world.sleep(100);
-    assert.deepEqual(await firstError(jobs, () => begin(4)(25)), [refused, 0]);
+    assert.deepEqual([await held, Math.floor((jobs.world.timers.nowMs - askedMs) / 1_000)], [refused, 3]);
+    assert.equal(await init(number), 'NONE');
   }));

@@ -29,7 +29,6 @@ import { CoordinatorBench } from './coordinator-bench.ts';
 import { subscription, testConfig } from '../../support/groups/group-fixture.ts';
 import { TopicTable } from '../../support/groups/topic-table.ts';
 import { StoredMemory } from '../../../broker/budget/stored-memory.ts';
-import { HeldRefusals } from '../../../broker/host/held-refusals.ts';
 import { createBudgets } from '../../../broker/budget/budgets.ts';
 
 const commitOf = (offset: number): GroupCommands['commit']['command'] => ({
@@ -60,8 +59,6 @@ class Bench extends CoordinatorBench {
       mayHaveRenames: () => false,
       ...this.dependencies,
       memory: new StoredMemory(createBudgets(), 'groups'),
-      refusals: new HeldRefusals(this.dependencies.nodeTasks),
-      onShortage: () => undefined,
       observer: noGroupObserver,
       config: testConfig,
       catalog: new TopicTable(),

@@ -5,18 +5,15 @@ import type { PartitionLeader } from '../../../host/replication/partition-leader
 import { producerBatchOf } from '../../../host/replication/append/append-path.ts';
 import { implicitAddVersion } from '../../../host/replication/append/transactional-batches.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
-import type { RequestContext } from '../../request-context.ts';
 import type { ChainedGate } from './gate-chain.ts';
 import { recordsOf } from './produce-preparation.ts';
-import { type HoldDependencies, RefusalHolds } from './refusal-holds.ts';
 import { sequenceOf } from './refused-batches.ts';
 
 const mayBeRetry =
   'the broker has evicted producers for lack of memory, and cannot tell if this batch is a retry';
 
-function mayBeEvicted(leader: PartitionLeader, records: Uint8Array, { apiVersion }: RequestContext): boolean {
+function mayBeEvicted(leader: PartitionLeader, records: Uint8Array, apiVersion: number): boolean {
   const { producers } = leader.stored.log;
-  if (producers.evictedUpTo < 0 || sequenceOf(records) < 0) return false;
   const batch = producerBatchOf(records);
   if (batch.producerId > producers.evictedUpTo) return false;
   // An open transaction is never evicted, and the coordinator refuses the epoch of one that has ended.
@@ -28,18 +25,16 @@ function mayBeEvicted(leader: PartitionLeader, records: Uint8Array, { apiVersion
   return isBeforeKept && producers.check(batch).kind === 'out-of-order';
 }
 
-export function evictedProducerGate(dependencies: HoldDependencies): ChainedGate {
-  const memory = dependencies.replicas.store.producerMemory;
-  const holds = new RefusalHolds(dependencies, mayBeEvicted);
-  return {
-    stage: 'producer',
-    isRedirected: () => false,
-    mustWait: (request, context) => memory.hasEvicted && holds.hasRefusedBatch(request, context),
-    untilReady: (request, context) => (memory.hasEvicted ? holds.hold(request, context) : undefined),
-    intercept(produce, topic, leader, data) {
-      if (leader.stored.log.producers.evictedUpTo < 0) return undefined;
-      if (!mayBeEvicted(leader, recordsOf(data), produce.context)) return undefined;
-      return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, mayBeRetry);
-    },
-  };
-}
+export const evictedProducerGate: ChainedGate = {
+  stage: 'producer',
+  isRedirected: () => false,
+  mustWait: () => false,
+  untilReady: () => undefined,
+  intercept(produce, topic, leader, data) {
+    const { producers } = leader.stored.log;
+    if (producers.evictedUpTo < 0 || sequenceOf(recordsOf(data)) < 0) return undefined;
+    if (!mayBeEvicted(leader, recordsOf(data), produce.context.apiVersion)) return undefined;
+    produce.context.isRefused = true;
+    return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, mayBeRetry);
+  },
+};

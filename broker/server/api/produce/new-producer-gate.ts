@@ -20,7 +20,6 @@ import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
 import type { RunningProduce } from './append-gate.ts';
 import type { ChainedGate } from './gate-chain.ts';
 import { recordsOf } from './produce-preparation.ts';
-import { type HoldDependencies, RefusalHolds } from './refusal-holds.ts';
 import { sequenceOf } from './refused-batches.ts';
 
 /** A packed producer with one batch. */
@@ -34,57 +33,36 @@ interface ProducingConnection {
   producerId: number;
 }
 
-/** A producer with a later sequence is not new, also if its state has expired. */
-const isNew = (leader: PartitionLeader, records: Uint8Array): boolean =>
-  sequenceOf(records) === 0 && leader.producer(batchProducerId(records, 0)) === undefined;
-
 export class NewProducerGate implements ChainedGate {
   readonly stage = 'partition';
   readonly #budget: Budget;
   readonly #holders: RecentHolders;
   readonly #tasks: Tasks;
-  readonly #holds: RefusalHolds;
   readonly #connections = new WeakMap<ConnectionInfo, ProducingConnection>();
 
-  constructor(budget: Budget, holders: RecentHolders, dependencies: HoldDependencies) {
+  constructor(budget: Budget, holders: RecentHolders, tasks: Tasks) {
     this.#budget = budget;
     this.#holders = holders;
-    this.#tasks = dependencies.tasks;
-    this.#holds = new RefusalHolds(
-      dependencies,
-      (leader, records, context) => isNew(leader, records) && this.#lacksRoom(records, context),
-    );
+    this.#tasks = tasks;
   }
 
   isRedirected(): boolean {
     return false;
   }
 
-  mustWait(request: ProduceRequest, context: RequestContext): boolean {
-    if (!this.#budget.isTight) return false;
-    return this.#isSlowed(request, context) || this.#holds.hasRefusedBatch(request, context);
-  }
-
   /** The first batch stands for the request, because a connection usually has one producer. */
-  #isSlowed({ topicData }: ProduceRequest, context: RequestContext): boolean {
+  mustWait({ topicData }: ProduceRequest, context: RequestContext): boolean {
     const first = topicData[0]?.partitionData[0];
-    if (first === undefined || sequenceOf(recordsOf(first)) !== 0) return false;
+    if (first === undefined || sequenceOf(recordsOf(first)) !== 0 || !this.#budget.isTight) return false;
     const { client, producerId } = this.#connectionOf(context);
     if (producerId === batchProducerId(recordsOf(first), 0)) return false;
     return this.#budget.admit(producerBytes, client) === 'slow';
   }
 
   untilReady(request: ProduceRequest, context: RequestContext): Promise<void> | undefined {
-    if (!this.#budget.isTight) return undefined;
-    if (!this.#isSlowed(request, context)) return this.#holds.hold(request, context);
+    if (!this.mustWait(request, context)) return undefined;
     this.#budget.note('slowed', this.#connectionOf(context).client);
-    return this.#tasks.sleep(slowedMs).then(() => this.#holds.hold(request, context));
-  }
-
-  #lacksRoom(records: Uint8Array, context: RequestContext): boolean {
-    const { client, producerId } = this.#connectionOf(context);
-    const hasGotIn = producerId === batchProducerId(records, 0);
-    return this.#budget.admit(producerBytes, hasGotIn ? undefined : client) === 'refuse';
+    return this.#tasks.sleep(slowedMs).then(() => undefined);
   }
 
   intercept(
@@ -94,14 +72,19 @@ export class NewProducerGate implements ChainedGate {
     data: ProduceRequestPartitionData,
   ): ProduceResponsePartitionResponse | undefined {
     const records = recordsOf(data);
-    if (!isNew(leader, records)) return undefined;
+    // A producer with a later sequence is not new, also if its state has expired.
+    if (sequenceOf(records) !== 0) return undefined;
+    const producerId = batchProducerId(records, 0);
+    if (leader.producer(producerId) !== undefined) return undefined;
     const connection = this.#connectionOf(produce.context);
     const { client } = connection;
-    if (this.#lacksRoom(records, produce.context)) {
+    const hasGotIn = connection.producerId === producerId;
+    if (this.#budget.admit(producerBytes, hasGotIn ? undefined : client) === 'refuse') {
       this.#budget.note('refused', client);
+      produce.context.isRefused = true;
       return produce.refuse(topic, data, errorCode.NOT_ENOUGH_REPLICAS, noRoom);
     }
-    connection.producerId = batchProducerId(records, 0);
+    connection.producerId = producerId;
     // This broker also follows the partitions on which other leaders admit the client.
     const replicaCount = topic.image.partitions[data.index]?.replicas.length ?? 1;
     this.#holders.add(producerBytes * replicaCount, client);

@@ -29,24 +29,21 @@ export function addOffsetsToTxnRoute({
     guard: (guards) => guards.addOffsetsToTxn,
     quota: { kind: 'request' },
     cost: { kind: 'urgent' },
-    async handle({ transactionalId, producerId, producerEpoch, groupId }, context) {
+    async handle({ transactionalId, producerId, producerEpoch, groupId }, { apiVersion }) {
       await topics.ensure(offsetsTopic);
       const partition = groups.partitionOf(groupId);
       if (partition === undefined)
         return addOffsetsToTxnResponse({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE });
       const coordinator = await transactions.coordinator();
-      const answer = await coordinator.addPartitions(
-        {
-          transactionalId,
-          producerId: producerId as ProducerId,
-          producerEpoch,
-          topics: [{ topic: offsetsTopic.name, partitionIds: [partition] }],
-          clientVersion: 0,
-        },
-        context,
-      );
+      const answer = await coordinator.addPartitions({
+        transactionalId,
+        producerId: producerId as ProducerId,
+        producerEpoch,
+        topics: [{ topic: offsetsTopic.name, partitionIds: [partition] }],
+        clientVersion: 0,
+      });
       const code = answer instanceof CoordinatorRefusal ? answer.errorCode : answer;
-      return addOffsetsToTxnResponse({ errorCode: knownCode(code, context.apiVersion, fencedVersion) });
+      return addOffsetsToTxnResponse({ errorCode: knownCode(code, apiVersion, fencedVersion) });
     },
     failure: (_request, code) => addOffsetsToTxnResponse({ errorCode: code }),
   });

@@ -30,7 +30,6 @@ import {
 } from '../../../../common/protocol/generated/add-partitions-to-txn.ts';
 import type { MirrorPhase } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { numberIn } from '../../../../common/protocol/number-tag.ts';
-import type { ClientRequest } from '../../../budget/client-key.ts';
 import { hasPartition } from '../groups/group-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 import { knownCode, type TransactionDependencies } from './transaction-dependencies.ts';
@@ -45,7 +44,7 @@ export function addPartitionsToTxnRoute(dependencies: TransactionDependencies): 
     guard: (guards) => guards.addPartitionsToTxn(severalTransactionsVersion),
     quota: { kind: 'request', isFromBroker: (_, version) => version >= severalTransactionsVersion },
     cost: { kind: 'urgent' },
-    handle: (request, context) => addPartitionsToTxn(dependencies, request, context.apiVersion, context),
+    handle: (request, { apiVersion }) => addPartitionsToTxn(dependencies, request, apiVersion),
     failure: (request, code, { apiVersion }) =>
       responseOf(
         transactionsOf(request, apiVersion).map((transaction) => ({
@@ -63,12 +62,10 @@ export async function addPartitionsToTxn(
   dependencies: TransactionDependencies,
   request: AddPartitionsToTxnRequest,
   version: number,
-  sender?: ClientRequest,
 ): Promise<AddPartitionsToTxnResponse> {
-  const producer = version < severalTransactionsVersion ? sender : undefined;
   const results = transactionsOf(request, version).map(async (transaction) => ({
     transaction,
-    codeOf: await decide(dependencies, transaction, version, producer),
+    codeOf: await decide(dependencies, transaction, version),
   }));
   return responseOf(await Promise.all(results), version);
 }
@@ -116,7 +113,6 @@ async function decide(
     unknownTags,
   }: AddPartitionsToTxnRequestTransaction,
   version: number,
-  producer: ClientRequest | undefined,
 ): Promise<CodeOf> {
   const { visibleByName } = image().topics;
   const exists = (topic: string, partition: number): boolean =>
@@ -146,7 +142,7 @@ async function decide(
   const coordinator = await transactions.coordinator();
   const answer = verifyOnly
     ? await coordinator.openPartitions(command)
-    : await coordinator.addPartitions(command, producer);
+    : await coordinator.addPartitions(command);
   if (answer instanceof CoordinatorRefusal) return () => answer.errorCode;
   if (typeof answer === 'number') return () => knownCode(answer, version, fencedVersion);
   return (topic, partition) =>

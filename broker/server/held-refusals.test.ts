@@ -3,10 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { anonymous } from '../../common/base/principal.ts';
+import { apiKey } from '../../common/protocol/api-keys.ts';
 import { HeldRefusals } from './held-refusals.ts';
+import type { ConnectionInfo } from './request-context.ts';
 
-const newSender = () => ({ connection: { remoteAddress: '10.0.0.1', principal: anonymous } });
+const newSender = (key: number = apiKey.OffsetCommit) => ({ apiKey: key, connection: {} as ConnectionInfo });
 
 class Holds {
   answered = 0;
@@ -15,8 +16,8 @@ class Holds {
     sleep: () => new Promise((resolve) => void this.#sleeps.push(resolve)),
   });
 
-  async refuse(sender = newSender(), bytes = 0): Promise<void> {
-    void this.#refusals.hold(sender, bytes).then(() => this.answered++);
+  async refuse(sender = newSender(), waitingCost = 0): Promise<void> {
+    void this.#refusals.hold({ ...sender, waitingCost }).then(() => this.answered++);
     await nextTurn();
   }
 
@@ -38,11 +39,21 @@ test('each retry after a pause is held', async () => {
   }
 });
 
-test('a connection that sends further requests behind a held one gets all refusals at once', async () => {
+test('the requests that a connection sends behind a held one are not held', async () => {
   const holds = new Holds();
   const sender = newSender();
   for (let count = 0; count < 3; count++) await holds.refuse(sender);
-  assert.equal(holds.answered, 3);
+  assert.equal(holds.answered, 2);
+});
+
+test('a producer that retries without a pause is held each time', async () => {
+  const holds = new Holds();
+  const sender = newSender(apiKey.Produce);
+  for (const before of [0, 1, 2]) {
+    await holds.refuse(sender);
+    assert.equal(holds.answered, before);
+    await holds.passTime();
+  }
 });
 
 test('the holds of requests that start one after the other do not add up', async () => {
@@ -58,7 +69,7 @@ test('the holds of requests that start one after the other do not add up', async
 
 test('a large request is not held, and neither is one beside 256 others', async () => {
   const holds = new Holds();
-  await holds.refuse(newSender(), 5_000);
+  await holds.refuse(newSender(), 2_000_000);
   assert.equal(holds.answered, 1);
   for (let count = 0; count < 257; count++) await holds.refuse();
   assert.equal(holds.answered, 2);
