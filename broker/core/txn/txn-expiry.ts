@@ -3,7 +3,7 @@
 
 import { assert } from '../../../common/base/assert.ts';
 import type { WallMs } from '../../../common/base/brand.ts';
-import { prepareAbort, isOpen, noProducerId, type Transaction } from './transaction.ts';
+import { prepareAbort, isOpen, noProducerId } from './transaction.ts';
 import { recordOf, type TxnDecision, type TxnView } from './txn-view.ts';
 
 /** Aborts the transaction with the earliest deadline. The host repeats this until `nextDeadline` is in the future. */
@@ -23,28 +23,23 @@ export function decideExpiry(view: TxnView, _: undefined, now: WallMs): TxnDecis
 
 export interface RemoveUnusedCommand {
   readonly transactionalIds: readonly string[];
+  /** Ids that were used later stay. By default, it follows from `transactional.id.expiration.ms`. */
+  readonly usedUntil?: WallMs;
 }
 
+/** Responds with the number of removed ids. */
 export function decideRemoveUnused(
   view: TxnView,
-  { transactionalIds }: RemoveUnusedCommand,
+  command: RemoveUnusedCommand,
   now: WallMs,
-): TxnDecision<void> {
-  const unused = transactionalIds.filter((transactionalId) => {
+): TxnDecision<number> {
+  const usedUntil = command.usedUntil ?? now - view.config.transactionalIdExpirationMs;
+  const unused = command.transactionalIds.filter((transactionalId) => {
     const known = view.transactions.get(transactionalId);
-    if (known === undefined || isOpen(known)) return false;
-    return now - known.lastUpdateMs >= view.config.transactionalIdExpirationMs;
+    return known !== undefined && !isOpen(known) && known.lastUpdateMs <= usedUntil;
   });
   return {
     records: unused.map((transactionalId) => ({ transactionalId, transaction: null })),
-    response: undefined,
+    response: unused.length,
   };
-}
-
-/** Keeps an id that was used after it was chosen. Responds with the number of removed ids. */
-export function decideRemoveSuperseded(view: TxnView, chosen: readonly Transaction[]): TxnDecision<number> {
-  const records = chosen
-    .filter((transaction) => view.transactions.get(transaction.transactionalId) === transaction)
-    .map(({ transactionalId }) => ({ transactionalId, transaction: null }));
-  return { records, response: records.length };
 }

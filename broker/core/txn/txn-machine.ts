@@ -28,12 +28,7 @@ import {
   type TransactionTopic,
   type Transaction,
 } from './transaction.ts';
-import {
-  decideExpiry,
-  decideRemoveSuperseded,
-  decideRemoveUnused,
-  type RemoveUnusedCommand,
-} from './txn-expiry.ts';
+import { decideExpiry, decideRemoveUnused, type RemoveUnusedCommand } from './txn-expiry.ts';
 import {
   type ProducerResponse,
   recordOf,
@@ -59,8 +54,7 @@ export type TxnCommands = {
   /** Null: unknown transactional id. */
   describe: { command: string; response: Transaction | null };
   list: { command: undefined; response: readonly Transaction[] };
-  removeUnused: { command: RemoveUnusedCommand; response: void };
-  removeSuperseded: { command: readonly Transaction[]; response: number };
+  removeUnused: { command: RemoveUnusedCommand; response: number };
   expire: { command: undefined; response: void };
 };
 
@@ -88,7 +82,6 @@ const handlers: Handlers = {
   }),
   list: ({ transactions }) => ({ records: [], response: [...transactions.values()] }),
   removeUnused: decideRemoveUnused,
-  removeSuperseded: decideRemoveSuperseded,
   expire: decideExpiry,
 };
 

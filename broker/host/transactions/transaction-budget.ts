@@ -7,13 +7,15 @@ import type { BudgetAnswer, Budget } from '../../budget/budget.ts';
 import type { Budgets } from '../../budget/budgets.ts';
 import type { ClientKey } from '../../budget/client-key.ts';
 import { RecentHolders } from '../../budget/recent-holders.ts';
+import { seriesOf } from '../../core/txn/superseded-ids.ts';
 import { transactionalIdBytes } from '../../core/txn/transaction-memory.ts';
+import type { Producer } from '../../core/txn/transaction.ts';
 import { transactionTopicName } from '../coordinator/internal-topics.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
-import { EarlyExpiry, type EarlyExpiryOptions } from './early-expiry.ts';
+import { type EarlyExpiryOptions, startEarlyExpiry } from './early-expiry.ts';
 import type { ShardMemory } from './txn-shard.ts';
 
-export interface TransactionBudgetOptions extends Omit<EarlyExpiryOptions, 'budget' | 'planned'> {
+export interface TransactionBudgetOptions extends EarlyExpiryOptions {
   readonly budgets: Budgets;
   readonly replicas: Pick<ReplicaManager, 'visibleTopicByName'>;
 }
@@ -26,7 +28,6 @@ export class TransactionBudget implements ShardMemory {
   readonly #options: TransactionBudgetOptions;
   readonly #budget: Budget;
   readonly #holders: RecentHolders;
-  readonly #expiry: EarlyExpiry;
   #bytes = 0;
   #openBytes = 0;
   #charged = 0;
@@ -37,11 +38,7 @@ export class TransactionBudget implements ShardMemory {
     this.#options = options;
     this.#budget = options.budgets.transactions;
     this.#holders = new RecentHolders(this.#budget);
-    this.#expiry = new EarlyExpiry({
-      ...options,
-      budget: this.#budget,
-      planned: (bytes) => this.#planned(bytes),
-    });
+    startEarlyExpiry(options, this.#budget, () => this.#bytes);
   }
 
   onLeaders(): void {
@@ -60,7 +57,6 @@ export class TransactionBudget implements ShardMemory {
     this.#charged = this.#planned(this.#bytes);
     this.#budget.charge(this.#charged);
     this.#holders.shrink();
-    if (addedBytes > 0) this.#expiry.onGrown();
   }
 
   #planned(bytes: number): number {
@@ -75,6 +71,12 @@ export class TransactionBudget implements ShardMemory {
     const fitsPlan = this.#plannedPerLed < 1 && this.#bytes * this.#plannedPerLed < budget.limit;
     if (fitsPlan && budget.heldBy(client) < budget.limit / 1000) return 'go';
     return admission;
+  }
+
+  /** An early expiry leaves no note. But it ends well above half of the budget, also for the next coordinator. */
+  mayHaveExpiredEarly(transactionalId: string, { producerEpoch }: Producer): boolean {
+    const { used, limit } = this.#budget;
+    return used > limit / 2 && producerEpoch <= 1 && seriesOf(transactionalId) !== undefined;
   }
 
   onAdmitted(transactionalId: string, client: ClientKey): void {

@@ -15,7 +15,7 @@ import {
   type TransactionTopic,
   type Transaction,
 } from '../../core/txn/transaction.ts';
-import type { ProducerResponse } from '../../core/txn/txn-view.ts';
+import { type ProducerResponse, refusedProducer } from '../../core/txn/txn-view.ts';
 import type { Tasks } from '../../../common/flow/tasks.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { Clock } from '../../../common/port/clock.ts';
@@ -164,6 +164,9 @@ export class TransactionCoordinator {
       const known = shard.machine?.transaction(transactionalId);
       const isNeeded = known === undefined ? shard.state === 'active' : isExhausted(known);
       const isNew = isNeeded && known === undefined;
+      // Another producer may have had the id since it expired. If the old one continued, it would repeat that work.
+      if (isNew && current !== undefined && this.#budget.mayHaveExpiredEarly(transactionalId, current))
+        return refusedProducer(errorCode.PRODUCER_FENCED);
       const admission = isNew ? this.#budget.admitId(transactionalId, client) : 'go';
       if (admission === 'refuse') {
         sender.isRefused = true;

@@ -88,12 +88,15 @@ export class CheckpointedJobs {
   }
 
   /** Eight jobs run side by side. None has a quarter of the ids. */
-  async runEight(subtasks: number, checkpoints: number): Promise<void> {
+  async runEight(subtasks: number, checkpoints: number, intervalMs: number): Promise<void> {
     const jobs = ['clicks', 'orders', 'views', 'carts', 'stock', 'prices', 'logins', 'mails'];
     const run = async (job: string, subtask: number): Promise<void> => {
       const client = await this.connect();
       for (let checkpoint = 1; checkpoint <= checkpoints; checkpoint++)
-        await this.commit(`${job}-${subtask}-${checkpoint}`, client);
+        await Promise.all([
+          this.commit(`${job}-${subtask}-${checkpoint}`, client),
+          this.world.sleep(intervalMs),
+        ]);
     };
     await Promise.all(jobs.flatMap((job) => Array.from({ length: subtasks }, (_, at) => run(job, at))));
   }

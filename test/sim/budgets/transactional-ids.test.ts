@@ -30,10 +30,10 @@ const range = (first: number, last: number): number[] =>
   Array.from({ length: last - first + 1 }, (_, at) => first + at);
 
 test('eight jobs take more ids than the budget holds, and none is refused', () =>
-  CheckpointedJobs.play(roomFor(1_200), async (jobs) => {
-    await jobs.runEight(1, 170);
+  CheckpointedJobs.play(roomFor(400), async (jobs) => {
+    await jobs.runEight(1, 60, 30_000);
     assert.equal(jobs.budget.measures.refused, 0);
-    assert.deepEqual([await jobs.knows('clicks-0-1'), await jobs.knows('clicks-0-170')], [false, true]);
+    assert.deepEqual([await jobs.knows('clicks-0-1'), await jobs.knows('clicks-0-60')], [false, true]);
   }));
 
 test('a job that has stopped for two hours restores, and only its oldest ids have expired', () =>
@@ -45,15 +45,17 @@ test('a job that has stopped for two hours restores, and only its oldest ids hav
     const count = jobs.expiries.reduce((sum, line) => sum + Number(line['count']), 0);
     assert.ok(count > 0 && count < 10, `${count} ids have expired`);
     assert.deepEqual(await known(jobs, 'stopped-0-', 40), range(count + 1, 40));
-    assert.equal(jobs.expiries.at(-1)!['newest'], `stopped-0-${count}`);
+    assert.ok(Number(jobs.expiries.at(-1)!['idleSeconds']) >= 7_200);
     assert.equal(await jobs.restore('stopped-0-40', saved), 'NONE');
   }));
 
 test('the last ids of a stopped job stay while newer ids of other jobs expire, also after a restart', () =>
   CheckpointedJobs.play(roomFor(200), async (jobs) => {
     const saved = await run(jobs, 'stopped-0-', 20);
+    await run(jobs, 'running-0-', 120);
     await jobs.switchOff(2 * hourMs);
-    await run(jobs, 'running-0-', 220);
+    await run(jobs, 'running-1-', 30);
+    await jobs.world.sleep(5_000);
     await jobs.switchOff(0);
     assert.equal(await jobs.knows('running-0-1'), false);
     assert.deepEqual(await known(jobs, 'stopped-0-', 20), range(13, 20));
@@ -86,10 +88,52 @@ test('an id that is used after it was chosen for expiry stays', () =>
     const shard = [...(await jobs.broker.transactions.coordinator()).shards()].find((one) =>
       one.machine!.transaction('job-1'),
     )!;
-    const chosen = shard.machine!.transaction('job-1')!;
+    const usedUntil = shard.machine!.transaction('job-1')!.lastUpdateMs;
     await jobs.commit('job-1');
-    assert.equal(await shard.ask('removeSuperseded', [chosen]), 0);
+    assert.equal(await shard.ask('removeUnused', { transactionalIds: ['job-1'], usedUntil }), 0);
     assert.ok(await jobs.knows('job-1'));
+  }));
+
+/** Other state takes the room, so that each id expires that may. */
+async function squeeze(jobs: CheckpointedJobs): Promise<void> {
+  jobs.broker.budgets.resize(budgetTable(ampleLimits, { transactions: 1_000 }));
+  await jobs.world.sleep(5_000);
+  jobs.broker.budgets.resize(jobs.machine.budgetTable);
+}
+
+test('a producer that repeats its commit learns that it has succeeded, however far its series has counted', () =>
+  CheckpointedJobs.play(roomFor(1_000), async (jobs) => {
+    const first = await jobs.commit('pool-1-0');
+    await run(jobs, 'pool-1-', 110);
+    await jobs.switchOff(hourMs / 6);
+    await squeeze(jobs);
+    assert.equal(await jobs.restore('pool-1-0', first), 'NONE');
+  }));
+
+test('a fenced producer stays fenced while the ids around it expire', () =>
+  CheckpointedJobs.play(roomFor(1_000), async (jobs) => {
+    const fenced = await jobs.commit('copy-0-0');
+    await jobs.world.sleep(1_000);
+    await jobs.commit('copy-0-0');
+    await run(jobs, 'copy-0-', 20);
+    await jobs.switchOff(2 * hourMs);
+    await squeeze(jobs);
+    assert.equal(await jobs.knows('copy-0-1'), false);
+    const producer = new RawProducer(jobs.client, 'copy-0-0');
+    assert.deepEqual(await producer.add(fenced, { [topic]: [0] }), ['PRODUCER_FENCED']);
+  }));
+
+test('a producer whose id has expired early cannot continue, but it can start again', () =>
+  CheckpointedJobs.play(roomFor(40), async (jobs) => {
+    const first = await jobs.commit('copy-0-0');
+    await run(jobs, 'copy-0-', 30);
+    await jobs.switchOff(2 * hourMs);
+    await jobs.world.sleep(5_000);
+    assert.equal(await jobs.restore('copy-0-0', first), 'INVALID_PRODUCER_ID_MAPPING');
+    const { producerId, producerEpoch } = first;
+    const producer = new RawProducer(jobs.client, 'copy-0-0');
+    assert.equal((await producer.initOnce({ producerId, producerEpoch })).code, 'PRODUCER_FENCED');
+    assert.equal((await producer.initOnce({})).code, 'NONE');
   }));
 
 test('the refusal of a new id is held for three seconds, and its retry finds the room that appears meanwhile', () =>

@@ -221,7 +221,7 @@ test('verification returns the partitions of the open transaction', () => {
 test('a transactional id expires without use, but not during a transaction', () => {
   const txn = new TxnFixture();
   txn.add(txn.init(undefined, 900_000));
-  const sweep = (): void => txn.ask('removeUnused', { transactionalIds: ['t', 'unknown'] });
+  const sweep = (): number => txn.ask('removeUnused', { transactionalIds: ['t', 'unknown'] });
   txn.now = (txn.now + 8 * 86_400_000) as typeof txn.now;
   sweep();
   assert.equal(txn.transaction.state, 'Ongoing');

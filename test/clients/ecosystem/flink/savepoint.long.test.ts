@@ -10,21 +10,22 @@ import { RawProducer } from '../../../support/wire/raw-producer.ts';
 import { numbered, Pipeline } from '../pipeline.ts';
 import { copyJobClassPath } from './copy-job.ts';
 
-const twoHoursLater = '{const{now}=Date;Date.now=()=>now()+7200000}';
+const hoursLater = (hours: number): string => `{const{now}=Date;Date.now=()=>now()+${hours * 3_600_000}}`;
 /** Long names fill the budget with few requests. Together, these ids are larger than the budget of 256 MiB. */
 const otherId = (job: number, checkpoint: number): string => `${'x'.repeat(16_000)}${job}-0-${checkpoint}`;
 const otherJobs = 8;
-const otherCheckpoints = 500;
+const checkpointsPerHour = 240;
 
 async function knows({ broker }: Pipeline, transactionalId: string): Promise<boolean> {
   return (await new RawProducer(broker.client, transactionalId).describe()).errorCode === 0;
 }
 
-async function runOtherJobs({ broker }: Pipeline): Promise<void> {
+async function runOtherJobs({ broker }: Pipeline, hour: number): Promise<void> {
   const run = async (job: number): Promise<void> => {
     const client = await broker.connect();
-    await new RawProducer(client, otherId(job, 0)).init();
-    for (let checkpoint = 1; checkpoint < otherCheckpoints; checkpoint++)
+    const first = (hour - 1) * checkpointsPerHour;
+    await new RawProducer(client, otherId(job, first)).init();
+    for (let checkpoint = first + 1; checkpoint < hour * checkpointsPerHour; checkpoint++)
       assert.equal((await new RawProducer(client, otherId(job, checkpoint)).initOnce({})).code, 'NONE');
     await client.close();
   };
@@ -62,10 +63,12 @@ for (const naming of ['incrementing', 'pooling'])
       (code) => code === 0,
     );
 
-    const clock = `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(twoHoursLater)}`;
-    peer.program = [...memory.within, 'env', clock, caudalCommand];
-    await broker.restart();
-    await runOtherJobs(pipeline);
+    for (const hour of [1, 2]) {
+      const clock = `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(hoursLater(hour))}`;
+      peer.program = [...memory.within, 'env', clock, caudalCommand];
+      await broker.restart();
+      await runOtherJobs(pipeline, hour);
+    }
     assert.match(await readFile(peer.logFile, 'utf8'), /transactional ids expire early/);
     assert.equal(await knows(pipeline, otherId(0, 1)), false, 'an id that is newer than the savepoint');
     if (naming === 'incrementing') {
