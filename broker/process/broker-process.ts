@@ -134,8 +134,7 @@ export class BrokerProcess {
     await broker.untilFormed();
     this.#isFormed = true;
     const registryChecks = broker.registryHealth === undefined ? [] : [broker.registryHealth];
-    const clusterChecks = await this.#clusterChecks(broker);
-    this.#health.serves(broker.storage, [() => limits.health(), ...clusterChecks, ...registryChecks]);
+    this.#health.serves(broker.storage, [...(await this.#clusterChecks(broker)), ...registryChecks]);
   }
 
   /** Returns the health checks of a cluster; none for a single broker, which does not load this code. */

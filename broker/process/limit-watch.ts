@@ -3,9 +3,8 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { totalmem } from 'node:os';
-import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
 import type { Logger } from '../../common/port/logger.ts';
-import { budgetTable, stateKinds } from '../budget/budget-table.ts';
+import { budgetTable } from '../budget/budget-table.ts';
 import type { Budgets } from '../budget/budgets.ts';
 import { CgroupMemory, unreclaimableBytes } from '../os/cgroup-memory.ts';
 import { heapRemedies } from '../os/heap.ts';
@@ -33,7 +32,6 @@ export class LimitWatch {
   /** The group of version 2 that has the limit. It also counts sockets, and the other processes that share the limit. */
   #folder: string | undefined;
   #timer: NodeJS.Timeout;
-  #heapProblem = '';
   #lowerSinceMs: number | undefined;
 
   constructor(budgets: Budgets, logger: Logger) {
@@ -46,12 +44,6 @@ export class LimitWatch {
 
   stop(): void {
     clearTimeout(this.#timer);
-  }
-
-  /** An autoscaler may change the limit often. So the broker needs attention only if the heap holds its clients back. */
-  health(): HealthCheck {
-    const isHeldBack = this.#isHeapTooSmall() && stateKinds.some((kind) => this.#budgets[kind].isTight);
-    return { name: 'memory', state: isHeldBack ? 'degraded' : 'ok', reason: this.#heapProblem };
   }
 
   /** Call it when the listeners open, because clients may come at once. It then repeats itself. */
@@ -90,22 +82,17 @@ export class LimitWatch {
     this.#checkHeap();
   }
 
-  #isHeapTooSmall(): boolean {
-    const { memoryBytes, heapBytes } = this.#budgets.table.limits;
-    return memoryBytes > this.#startMemoryBytes && heapBytes < memoryBytes / 2;
-  }
-
   #checkHeap(): void {
     const { memoryBytes, heapBytes } = this.#budgets.table.limits;
-    this.#heapProblem = '';
-    if (heapBytes <= memoryBytes && !this.#isHeapTooSmall()) return;
+    const isTooSmall = memoryBytes > this.#startMemoryBytes && heapBytes < memoryBytes / 2;
+    if (heapBytes <= memoryBytes && !isTooSmall) return;
     const limitMiB = mibOf(memoryBytes);
     const remedy =
       memoryBytesForHeap() === memoryBytes
         ? 'Restart the broker'
         : `Set ${memoryLimitVariable}=${limitMiB}, and restart the broker`;
-    this.#heapProblem = `the heap of ${mibOf(heapBytes)} MiB does not suit the memory limit of ${limitMiB} MiB. ${remedy}`;
-    this.#logger.warn('the heap needs a restart', { reason: this.#heapProblem });
+    const reason = `the heap of ${mibOf(heapBytes)} MiB does not suit the memory limit of ${limitMiB} MiB. ${remedy}`;
+    this.#logger.warn('the heap needs a restart', { reason });
   }
 
   /** Linux 6.2 and later tell the number as the size of the folder. Without a number, no reserve is lent. */

@@ -34,18 +34,14 @@ async function gaugeMiB({ admin }: CaudalPeer, name: string): Promise<number> {
 const requestsMiB = (broker: CaudalPeer): Promise<number> =>
   gaugeMiB(broker, 'caudal_budget_limit{budget="requests"}');
 
-async function memoryCheck({ admin }: CaudalPeer): Promise<string> {
-  const answer = await fetch(`http://${admin}/readyz`);
-  const { checks } = (await answer.json()) as { checks: { name: string; state: string; reason: string }[] };
-  const { state, reason } = checks.find(({ name }) => name === 'memory')!;
-  return `${state}: ${reason}`;
-}
+const heapWarnings = ({ logFile }: CaudalPeer): string[] =>
+  readFileSync(logFile, 'utf8').match(/the heap needs a restart.*/g) ?? [];
 
 test('the budgets follow the limit of a parent group', { skip: skipWithoutMemoryLimit }, async (context) => {
   const limit = new MemoryLimit(512 * mib);
   const broker = await startWithin(context, limit.withinChild(), limit);
   assert.equal(await requestsMiB(broker), 114);
-  assert.match(await memoryCheck(broker), /^ok: .* Set CAUDAL_MEMORY_LIMIT_MIB=512, and restart/);
+  assert.match(heapWarnings(broker).join(), /Set CAUDAL_MEMORY_LIMIT_MIB=512, and restart/);
 });
 
 test('the budgets follow a limit that changes, and the broker says when the heap needs a restart', {
@@ -53,22 +49,24 @@ test('the budgets follow a limit that changes, and the broker says when the heap
 }, async (context) => {
   const limit = new MemoryLimit(1024 * mib);
   const broker = await startWithin(context, limit.within, limit);
-  assert.deepEqual([await requestsMiB(broker), await memoryCheck(broker)], [236, 'ok: ']);
-  for (const [limitMiB, expectedMiB, check] of [
-    [512, 114, /limit of 512 MiB\. Restart the broker$/],
-    [4096, 1216, /limit of 4096 MiB\. Restart the broker$/],
-    [1024, 236, /^ok: $/],
+  assert.deepEqual([await requestsMiB(broker), heapWarnings(broker)], [236, []]);
+  for (const [limitMiB, expectedMiB] of [
+    [512, 114],
+    [4096, 1216],
+    [1024, 236],
   ] as const) {
     limit.resize(limitMiB * mib);
     await until('the budget has changed', async () => (await requestsMiB(broker)) === expectedMiB);
-    assert.match(await memoryCheck(broker), check);
   }
-  assert.equal(readFileSync(broker.logFile, 'utf8').match(/the heap needs a restart/g)?.length, 2);
+  const limits = heapWarnings(broker).map(
+    (line) => /limit of (\d+) MiB\. Restart the broker/.exec(line)?.[1],
+  );
+  assert.deepEqual(limits, ['512', '4096']);
 });
 
 test('CAUDAL_MEMORY_LIMIT_MIB sizes the budgets and the heap, and a wrong value stops the start', async (context) => {
   const broker = await startWithin(context, ['env', 'CAUDAL_MEMORY_LIMIT_MIB=512']);
-  assert.deepEqual([await requestsMiB(broker), await memoryCheck(broker)], [114, 'ok: ']);
+  assert.deepEqual([await requestsMiB(broker), heapWarnings(broker)], [114, []]);
   // The young generation comes on top of the 60 %.
   assert.equal(await gaugeMiB(broker, 'caudal_heap_limit_bytes'), 307 + 12);
   await assert.rejects(
