@@ -17,6 +17,8 @@ export interface Holder {
 
 /** Further clients share one account for each address. From twice this number on, they share `otherClients`. */
 export const accountsMax = 1_000;
+/** A request of a slowed client waits this long. */
+export const slowedMs = 100;
 const tightShare = 0.75;
 const slowFactor = 12;
 const refuseFactor = 64;

@@ -5,9 +5,6 @@
 import type { Budget } from './budget.ts';
 import type { ClientKey } from './client-key.ts';
 
-/** A request of a slowed client waits this long. */
-export const slowedMs = 100;
-
 export class RecentHolders {
   readonly #budget: Budget;
   readonly #amounts = new Map<ClientKey, number>();

@@ -8,9 +8,6 @@ import { type StateKind, stateKinds } from './budget-table.ts';
 import type { Budgets } from './budgets.ts';
 import type { ClientKey } from './client-key.ts';
 
-/** The delay for a client that is slowed. */
-export const slowedMs = 100;
-
 /** Fractions of the budget. */
 const overdraftShare = 1 / 32;
 const smallClientShare = 1 / 256;

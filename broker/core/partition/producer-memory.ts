@@ -6,14 +6,15 @@
 
 import type { Budget } from '../../budget/budget.ts';
 import { expireLongestIdle } from './idle-producers.ts';
-import { fewProducers, type ProducerState, retryWindowMs, unpackedMax } from './producer-state.ts';
+import { type ProducerState, retryWindowMs, unpackedMax } from './producer-state.ts';
 
 /** An eviction frees this share of the limit. */
 const freedShare = 1 / 32;
 /** The early expiry of a tight budget ends at this share of the limit. */
 const relievedShare = 2 / 3;
 
-const isLarge = ({ size }: ProducerState): boolean => size > fewProducers;
+/** A log with few producers has no leak, so it loses none of them for lack of memory. */
+export const isLarge = ({ size }: ProducerState): boolean => size > 64;
 
 export class ProducerMemory {
   readonly #budget: Budget;
@@ -33,17 +34,16 @@ export class ProducerMemory {
     this.#expiryTime = expiryTime;
   }
 
-  /** Only a large log loses producers for lack of memory. */
   get hasLargeLog(): boolean {
     return this.#states.values().some(isLarge);
   }
 
   /** Expires idle producers until the budget has room, or no more are idle. Yields where the work may pause. */
   *relieve(usedShare: number = relievedShare): Generator<void> {
-    const bytes = this.#budget.used - this.#budget.limit * usedShare;
-    if (bytes <= 0) return;
+    const excessBytes = (): number => this.#budget.used - this.#budget.limit * usedShare;
+    if (excessBytes() <= 0) return;
     const large = [...this.#states].filter(isLarge);
-    for (const count of expireLongestIdle(large, bytes, this.#expiryTime() - retryWindowMs)) {
+    for (const count of expireLongestIdle(large, excessBytes, this.#expiryTime() - retryWindowMs)) {
       this.expired += count;
       yield;
     }

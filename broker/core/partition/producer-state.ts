@@ -53,10 +53,8 @@ const sequenceMax = 0x7fffffff;
 /** A batch of an earlier leader epoch is forgotten after this many offsets, before its sequences are used again. */
 const earlierOffsetsMax = 2 ** 30;
 
-/** No retry is expected after this time. It is twice the default delivery timeout of librdkafka, and five times that of Java. */
+/** No producer expires early within this time. It is twice the default delivery timeout of librdkafka, and five times that of Java. */
 export const retryWindowMs = 600_000;
-/** A log with at most this many producers has no leak, so it loses none of them for lack of memory. */
-export const fewProducers = 64;
 /** Packing gains little in a log with at most this many producers. */
 export const unpackedMax = 16;
 const entriesPerStep = 256;

@@ -44,7 +44,7 @@ import {
 import { isUnavailable, unavailable } from './unavailable.ts';
 import { RegistryWaits } from './waits.ts';
 import { SchemaMemory } from './schema-memory.ts';
-import { slowedMs } from '../../budget/stored-memory.ts';
+import { slowedMs } from '../../budget/budget.ts';
 
 export interface RegistryHostOptions {
   readonly ports: BrokerPorts;

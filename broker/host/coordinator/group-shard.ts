@@ -27,7 +27,8 @@ import { markerOf, replayGroups, storedRuns } from './group-transactions.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
 import { applyObserved } from './observed-apply.ts';
 import type { AnswerToken } from '../../../common/base/machine.ts';
-import { LogMemory, slowedMs, type StoredMemory } from '../../budget/stored-memory.ts';
+import { slowedMs } from '../../budget/budget.ts';
+import { LogMemory, type StoredMemory } from '../../budget/stored-memory.ts';
 import { type ClientKey, clientKey, clientOfRequest, type ClientRequest } from '../../budget/client-key.ts';
 import { growthOf } from '../../core/group/group-growth.ts';
 

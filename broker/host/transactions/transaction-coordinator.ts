@@ -54,7 +54,7 @@ import {
   type ClientRequest,
   unknownClient,
 } from '../../budget/client-key.ts';
-import { slowedMs } from '../../budget/recent-holders.ts';
+import { slowedMs } from '../../budget/budget.ts';
 
 export interface TransactionCoordinatorOptions {
   readonly brokerId: BrokerId;

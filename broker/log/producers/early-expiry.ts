@@ -1,13 +1,14 @@
 // Expires idle producers before `producer.id.expiration.ms` while their budget is tight.
 
 import { DiskError } from '../../../common/port/disk.ts';
-import { fewProducers, retryWindowMs } from '../../core/partition/producer-state.ts';
+import { isLarge } from '../../core/partition/producer-memory.ts';
+import { retryWindowMs } from '../../core/partition/producer-state.ts';
 import type { LogStore } from '../log-store.ts';
 import { expireProducers } from './producer-expiry.ts';
 
 export async function expireEarly(store: LogStore, isStopped: () => boolean): Promise<void> {
   const { budget } = store.context;
-  const large = [...store.partitions()].filter(({ log }) => log.producers.size > fewProducers);
+  const large = [...store.partitions()].filter(({ log }) => isLarge(log.producers));
   try {
     for (const stored of large) {
       if (budget.isSpent()) await budget.nextSlice();

@@ -1,6 +1,6 @@
 /** An application leaks producers or transactional ids, in a cluster with tiny budgets. */
 import assert from 'node:assert/strict';
-import { ampleLimits } from '../../../broker/budget/budget-table.ts';
+import { ampleLimits, budgetTable } from '../../../broker/budget/budget-table.ts';
 import { nameOfClient } from '../../../broker/budget/client-key.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';
 import { PeerConnection } from '../../../common/peer/peer-connection.ts';
@@ -110,6 +110,35 @@ story('idle producers make room for a new one before it is refused', [tiny], asy
   for (let id = 100; id < 210; id++) assert.equal(await cluster.write(leaker, id), id);
   assert.equal(await cluster.write(leaker, 100), 100, 'a retry');
 });
+
+story('no producer expires within the five minutes in which librdkafka retries', [], async (cluster) => {
+  await cluster.create(orders, [1]);
+  await cluster.leakProducers(100);
+  const { budgets } = cluster.broker(1);
+  cluster.log(1).producers.pack();
+  budgets.resize(budgetTable(ampleLimits, { producers: budgets.producers.used }));
+  await cluster.world.sleep(5 * minuteMs + 5_000);
+  assert.notEqual(cluster.log(1).producers.idleSince(0), undefined);
+  assert.equal(await cluster.write(leaker, 0), 0);
+});
+
+story(
+  'a client that retries without end finds its batch after an outage, because older producers expire',
+  [],
+  async (cluster) => {
+    await cluster.create(orders, [1]);
+    for (let id = 1; id <= 170; id++) await cluster.write(leaker, id);
+    await cluster.world.sleep(21_000);
+    assert.equal(await cluster.write(other, 0), 170);
+    await cluster.restart(1);
+    await cluster.world.sleep(21_000);
+    cluster.machine(1).budgetTable = tiny;
+    await cluster.switchOff(60 * minuteMs);
+    await cluster.world.sleep(25_000);
+    assert.ok(cluster.log(1).producers.size < 150);
+    assert.equal(await cluster.write(other, 0), 170);
+  },
+);
 
 story('a closed partition forwards no retry of an evicted producer', [], async (cluster) => {
   const client = cluster.clientAt(other, 1);

@@ -3,9 +3,9 @@
 //
 // The error is NOT_ENOUGH_REPLICAS: clients know that the batch was not stored. They retry it for a while, and then fail.
 
-import type { Budget } from '../../../budget/budget.ts';
+import { type Budget, slowedMs } from '../../../budget/budget.ts';
 import { type ClientKey, clientOfRequest } from '../../../budget/client-key.ts';
-import { type RecentHolders, slowedMs } from '../../../budget/recent-holders.ts';
+import type { RecentHolders } from '../../../budget/recent-holders.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';

@@ -22,9 +22,8 @@ import type { ProducerIdAllocator } from '../../../host/controller/producer-id-a
 import { orRefusal } from '../admin-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 import { knownCode, type TransactionDependencies } from './transaction-dependencies.ts';
-import type { Budget } from '../../../budget/budget.ts';
+import { type Budget, slowedMs } from '../../../budget/budget.ts';
 import { clientOfRequest } from '../../../budget/client-key.ts';
-import { slowedMs } from '../../../budget/recent-holders.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';
 import type { RequestContext } from '../../request-context.ts';
 
