@@ -32,6 +32,8 @@ const range = (first: number, last: number): number[] =>
 test('eight jobs take more ids than the budget holds, and none is refused', () =>
   CheckpointedJobs.play(roomFor(400), async (jobs) => {
     await jobs.runEight(1, 60, 30_000);
+    // The broker has closed the idle connection.
+    jobs.client = await jobs.connect();
     assert.equal(jobs.budget.measures.refused, 0);
     assert.deepEqual([await jobs.knows('clicks-0-1'), await jobs.knows('clicks-0-60')], [false, true]);
   }));
