@@ -35,7 +35,7 @@ const requestsMiB = (broker: CaudalPeer): Promise<number> =>
   gaugeMiB(broker, 'caudal_budget_limit{budget="requests"}');
 
 const heapWarnings = ({ logFile }: CaudalPeer): string[] =>
-  readFileSync(logFile, 'utf8').match(/the heap needs a restart.*/g) ?? [];
+  readFileSync(logFile, 'utf8').match(/^.*the heap needs a restart.*$/gm) ?? [];
 
 test('the budgets follow the limit of a parent group', { skip: skipWithoutMemoryLimit }, async (context) => {
   const limit = new MemoryLimit(512 * mib);
