@@ -4,7 +4,7 @@
 import type { Budget } from '../../budget/budget.ts';
 import { SupersededIds } from '../../core/txn/superseded-ids.ts';
 import type { TxnConfig } from '../../core/txn/txn-view.ts';
-import type { Tasks } from '../../../common/flow/tasks.ts';
+import type { Loop, Tasks } from '../../../common/flow/tasks.ts';
 import { type Clock, expiryTime } from '../../../common/port/clock.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { Timers } from '../../../common/port/timers.ts';
@@ -24,36 +24,39 @@ export interface EarlyExpiryOptions {
 const targetShare = 0.7;
 /** The limit falls without notice when other budgets grow. */
 const checkMs = 1_000;
-/** The pause after a pass that has left the budget tight. */
+/** The pause after a pass that has removed all that it could. */
 const restMs = 60_000;
 const idsPerStep = 64;
 /** The next portion waits until this one is committed, so a slow disk slows the pass. */
 const idsPerPortion = 256;
 const portionTimeoutMs = 5_000;
 
-/** `idBytes` returns the memory of the ids. The budget may be charged more. */
-export function startEarlyExpiry(options: EarlyExpiryOptions, budget: Budget, idBytes: () => number): void {
-  options.tasks.repeat(checkMs, async () => {
+/** `idBytes` returns the memory of the ids. The budget may be charged more. Wake the loop when a tight budget grows. */
+export function startEarlyExpiry(options: EarlyExpiryOptions, budget: Budget, idBytes: () => number): Loop {
+  const { shards, clock, tasks } = options;
+  let restsUntil = -Infinity;
+  return tasks.repeat(checkMs, async () => {
+    if (!budget.isTight || clock.monotonic() < restsUntil) return checkMs;
     // A partition that is loading may have the oldest ids.
-    if (!budget.isTight || [...options.shards().all()].some(({ state }) => state === 'loading'))
-      return checkMs;
-    await expireOldest(options, budget, idBytes());
-    return budget.isTight ? restMs : checkMs;
+    if ([...shards().all()].some(({ state }) => state === 'loading')) return checkMs;
+    if (!(await expireOldest(options, budget, idBytes()))) restsUntil = clock.monotonic() + restMs;
+    return checkMs;
   });
 }
 
-async function expireOldest(options: EarlyExpiryOptions, budget: Budget, idBytes: number): Promise<void> {
+/** Resolves to true if another pass could remove more. */
+async function expireOldest(options: EarlyExpiryOptions, budget: Budget, idBytes: number): Promise<boolean> {
   const { shards, config, clock, timers, tasks, logger } = options;
   const ids = new SupersededIds(config, expiryTime(clock), idBytes);
   let steps = 0;
   for (const shard of [...shards().all()])
     for (const transaction of shard.machine?.transactions() ?? []) {
       if (++steps % idsPerStep === 0 && timers.budget.isSpent()) await timers.budget.nextSlice();
-      if (tasks.isStopped) return;
+      if (tasks.isStopped) return false;
       ids.add(transaction);
     }
   const excessShare = 1 - (targetShare * budget.limit) / budget.used;
-  if (excessShare <= 0) return;
+  if (excessShare <= 0) return true;
   const usedUntil = ids.timeOfOldest(excessShare * idBytes);
   let count = 0;
   for (let from = 0; from < ids.all.length && !tasks.isStopped; from += idsPerPortion) {
@@ -75,4 +78,5 @@ async function expireOldest(options: EarlyExpiryOptions, budget: Budget, idBytes
       count,
       idleSeconds: Math.floor((expiryTime(clock) - usedUntil) / 1000),
     });
+  return count > 0 && count < ids.all.length;
 }

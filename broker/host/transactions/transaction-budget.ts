@@ -10,6 +10,7 @@ import { RecentHolders } from '../../budget/recent-holders.ts';
 import { seriesOf } from '../../core/txn/superseded-ids.ts';
 import { transactionalIdBytes } from '../../core/txn/transaction-memory.ts';
 import type { Producer } from '../../core/txn/transaction.ts';
+import type { Loop } from '../../../common/flow/tasks.ts';
 import { transactionTopicName } from '../coordinator/internal-topics.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { type EarlyExpiryOptions, startEarlyExpiry } from './early-expiry.ts';
@@ -28,6 +29,7 @@ export class TransactionBudget implements ShardMemory {
   readonly #options: TransactionBudgetOptions;
   readonly #budget: Budget;
   readonly #holders: RecentHolders;
+  readonly #expiry: Loop;
   #bytes = 0;
   #openBytes = 0;
   #charged = 0;
@@ -38,7 +40,7 @@ export class TransactionBudget implements ShardMemory {
     this.#options = options;
     this.#budget = options.budgets.transactions;
     this.#holders = new RecentHolders(this.#budget);
-    startEarlyExpiry(options, this.#budget, () => this.#bytes);
+    this.#expiry = startEarlyExpiry(options, this.#budget, () => this.#bytes);
   }
 
   onLeaders(): void {
@@ -57,6 +59,7 @@ export class TransactionBudget implements ShardMemory {
     this.#charged = this.#planned(this.#bytes);
     this.#budget.charge(this.#charged);
     this.#holders.shrink();
+    if (addedBytes > 0 && this.#budget.isTight) this.#expiry.wake();
   }
 
   #planned(bytes: number): number {

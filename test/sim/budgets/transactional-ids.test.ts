@@ -38,6 +38,14 @@ test('eight jobs take more ids than the budget holds, and none is refused', () =
     assert.deepEqual([await jobs.knows('clicks-0-1'), await jobs.knows('clicks-0-60')], [false, true]);
   }));
 
+test('old ids go as fast as a burst of new ones comes', () =>
+  CheckpointedJobs.play(roomFor(100), async (jobs) => {
+    await run(jobs, 'old-0-', 70);
+    await jobs.switchOff(hourMs);
+    for (let count = 0; count < 60; count++)
+      assert.equal((await new RawProducer(jobs.client, `new-0-${count}`).initOnce({})).code, 'NONE');
+  }));
+
 test('a job that has stopped for two hours restores, and only its oldest ids have expired', () =>
   CheckpointedJobs.play(roomFor(100), async (jobs) => {
     const saved = await run(jobs, 'stopped-0-', 40);

@@ -24,9 +24,9 @@ async function runOtherJobs({ broker }: Pipeline, hour: number): Promise<void> {
   const run = async (job: number): Promise<void> => {
     const client = await broker.connect();
     const first = (hour - 1) * checkpointsPerHour;
-    await new RawProducer(client, otherId(job, first)).init();
-    for (let checkpoint = first + 1; checkpoint < hour * checkpointsPerHour; checkpoint++)
-      assert.equal((await new RawProducer(client, otherId(job, checkpoint)).initOnce({})).code, 'NONE');
+    // These ids are fifty times larger than real ones, and may outrun the expiry. A refused one is asked for again, as in Flink.
+    for (let checkpoint = first; checkpoint < hour * checkpointsPerHour; checkpoint++)
+      await new RawProducer(client, otherId(job, checkpoint)).init();
     await client.close();
   };
   await Promise.all(Array.from({ length: otherJobs }, (_, job) => run(job)));
