@@ -17,7 +17,9 @@ class Holds {
   });
 
   async refuse(sender = newSender(), waitingCost = 0): Promise<void> {
-    void this.#refusals.hold({ ...sender, waitingCost }).then(() => this.answered++);
+    void this.#refusals
+      .hold({ ...sender, body: { timeoutMs: 30_000 }, waitingCost })
+      .then(() => this.answered++);
     await nextTurn();
   }
 

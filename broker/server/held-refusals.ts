@@ -8,9 +8,12 @@
 
 import type { Tasks } from '../../common/flow/tasks.ts';
 import { apiKey } from '../../common/protocol/api-keys.ts';
+import type { ProduceRequest } from '../../common/protocol/generated/produce.ts';
 import type { InFlightRequest } from './connection/in-flight-request.ts';
 
 const refusalHoldMs = 3_000;
+/** The response to Produce also acknowledges the stored batches of other partitions. It must arrive before its client gives up. */
+const produceTimeoutShare = 1 / 3;
 /** Clients of a coordinator pause longer before a retry. An earlier request has waited behind the held one. */
 const retryPauseMsMin = 80;
 /** Held requests count for the budget of requests. Many or large ones would make those of other clients wait. */
@@ -29,15 +32,19 @@ export class HeldRefusals {
   }
 
   /** Resolves when the refusal may be sent. */
-  async hold(request: Pick<InFlightRequest, 'apiKey' | 'connection' | 'waitingCost'>): Promise<void> {
+  async hold(
+    request: Pick<InFlightRequest, 'apiKey' | 'body' | 'connection' | 'waitingCost'>,
+  ): Promise<void> {
     const { connection } = request;
     const bytes = Math.max(requestBytesMin, request.waitingCost);
     if (this.#held.has(connection)) this.#unheld.add(connection);
     if (this.#unheld.has(connection) || this.#heldBytes + bytes > heldBytesMax) return;
+    const isProduce = request.apiKey === apiKey.Produce;
     // Sarama repeats a batch without a pause. The holds of a producer overlap, so they do not add up.
-    if (request.apiKey !== apiKey.Produce) this.#held.add(connection);
+    if (!isProduce) this.#held.add(connection);
     this.#heldBytes += bytes;
-    await this.#tasks.sleep(refusalHoldMs);
+    const timeoutMs = isProduce ? Math.max(0, (request.body as ProduceRequest).timeoutMs) : Infinity;
+    await this.#tasks.sleep(Math.min(refusalHoldMs, Math.floor(timeoutMs * produceTimeoutShare)));
     this.#heldBytes -= bytes;
     void this.#tasks.sleep(retryPauseMsMin).then(() => this.#held.delete(connection));
   }

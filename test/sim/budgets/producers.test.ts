@@ -81,6 +81,15 @@ story('the refusal of a new or an evicted producer is held for three seconds', [
   assert.equal(await heldSeconds(0, 1), 3);
 });
 
+story('a producer with a short timeout gets its held response in time', [tiny], async (cluster) => {
+  await cluster.create(orders, [1]);
+  const producerId = await cluster.leakProducers(400);
+  const batch = batchOf([record('x')], { producerId, producerEpoch: 0, baseSequence: 0 });
+  const sentAt = cluster.nowMs;
+  const answer = await cluster.clientAt(leaker, 1).produce(orders, batch, { timeoutMs: 3_000 });
+  assert.deepEqual([errorName(answer.errorCode), Math.round((cluster.nowMs - sentAt) / 1_000)], [noRoom, 1]);
+});
+
 story('the requests that a connection has in flight are held together', [], async (cluster) => {
   await cluster.create(orders, [1]);
   await cluster.leakProducers(1);
