@@ -167,14 +167,14 @@ export class TransactionCoordinator {
       // Another producer may have had the id since it expired. If the old one continued, it would repeat that work.
       if (isNew && current !== undefined && this.#budget.mayHaveExpiredEarly(transactionalId, current))
         return refusedProducer(errorCode.PRODUCER_FENCED);
-      const admission = isNew ? this.#budget.admitId(transactionalId, client) : 'go';
-      if (admission === 'refuse') {
-        sender.isRefused = true;
-        return this.#refuse(client);
-      }
-      if (admission === 'slow') {
+      if (isNew && this.#budget.admitId(transactionalId, client) === 'slow') {
         this.#options.budgets.transactions.note('slowed', client);
         await this.#options.tasks.sleep(slowedMs);
+      }
+      // Other requests may have taken the room during the wait.
+      if (isNew && this.#budget.admitId(transactionalId, client) === 'refuse') {
+        sender.isRefused = true;
+        return this.#refuse(client);
       }
       const freshProducerId = await this.#freshProducerId(isNeeded);
       if (isNew) this.#budget.onAdmitted(transactionalId, client);

@@ -160,3 +160,11 @@ test('the refusal of a new id is held for three seconds, and its retry finds the
     assert.deepEqual([await held, Math.floor((jobs.world.timers.nowMs - askedMs) / 1_000)], [refused, 3]);
     assert.equal(await init(number), 'NONE');
   }));
+
+test('new ids that are slowed together do not take the last room of other clients', () =>
+  CheckpointedJobs.play(roomFor(100), async (jobs) => {
+    await run(jobs, 'job-', 80);
+    const clients = await Promise.all(range(1, 40).map(() => jobs.connect()));
+    await Promise.all(clients.map((client, at) => new RawProducer(client, `burst-${at}`).initOnce({})));
+    assert.ok(jobs.budget.room > 0, `${jobs.budget.used} of ${jobs.budget.limit} bytes`);
+  }));
