@@ -73,13 +73,18 @@ const noRoom: BatchRefusal = {
 export class Recompression {
   readonly #options: RecompressionOptions;
   readonly #limit: ConcurrencyLimit;
+  readonly #requests: ConcurrencyLimit;
 
   constructor(options: RecompressionOptions) {
     this.#options = options;
     this.#limit = new ConcurrencyLimit(options.batchesMax);
+    this.#requests = new ConcurrencyLimit(options.batchesMax);
   }
 
-  /** Replaces batches of one request by recompressed ones, in newly allocated memory. Clients take turns. */
+  /**
+   * Replaces batches of one request by recompressed ones, in newly allocated memory. Clients take turns with whole requests. With turns of
+   * one batch, the requests of all clients would hold their results at once.
+   */
   async replace(batches: readonly BatchInOtherCodec[], client: ClientKey): Promise<RecompressedBatches> {
     const recompressed = new Map<ProduceRequestPartitionData, RecompressedBatch>();
     let room = this.#options.requestBytesMax;
@@ -93,7 +98,9 @@ export class Recompression {
       if (isBatch && refusal === undefined) data.records = result;
       recompressed.set(data, { receivedBytes: records.length, refusal });
     };
-    await Promise.all(batches.map((batch) => this.#limit.run(() => replaceOne(batch), client)));
+    const replaceAll = (): Promise<unknown> =>
+      Promise.all(batches.map((batch) => this.#limit.run(() => replaceOne(batch), client)));
+    await this.#requests.run(replaceAll, client);
     return recompressed;
   }
 
