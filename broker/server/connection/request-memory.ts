@@ -30,6 +30,10 @@ const fetchWaitMs = 500;
 export const frozenSenderMs = 2_000;
 /** Honest senders stall too, after lost packets or in a garbage collection. Their frames may keep this share of the budget. */
 const stalledShare = 1 / 8;
+/** The same for senders that may be backing off. They may also have vanished, so the other frames must still have room. */
+const backingOffShare = 1 / 2;
+/** The shares are of at most this size. In a larger budget, frames have a limit of their own. */
+const sharedBytesMax = 1.5 * connectionLimits.receiveBudgetBytes;
 const clientIdPosition = 10;
 
 export interface RequestingConnection extends ChargedConnection {
@@ -142,17 +146,26 @@ export class RequestMemory {
   /** Lets the other frames go on as if those of stalled senders were gone. Closes these senders only if they keep too much memory. */
   #passStalled(now: number): void {
     const { frames } = this;
-    const { limit } = this.#budget;
+    const limit = Math.min(this.#budget.limit, sharedBytesMax);
     const stalled = [...this.#connections()].filter(({ silentSince }) => now - silentSince >= frozenSenderMs);
     const stalledBytes = this.#frameBytesOf(stalled);
     // Each frame that becomes the oldest may exceed the budget, so that must have an end.
-    const allowedBytes = frames.usedBytes > limit ? 0 : stalledShare * limit;
+    const sharedBytes = frames.usedBytes > limit ? 0 : limit;
+    const allowedBytes = stalledShare * sharedBytes;
     if (allowedBytes > 0) for (const { assembler } of stalled) frames.makeYoungest(assembler);
     frames.stalledBytes = Math.min(stalledBytes, allowedBytes);
     if (!frames.isShort || stalledBytes <= allowedBytes) return;
-    const frozen = stalled.filter((one) => !one.isBackingOff(now));
-    let excessBytes = this.#frameBytesOf(frozen) - allowedBytes;
-    for (const connection of frozen.sort((a, b) => a.silentSince - b.silentSince)) {
+    const backingOff = new Set(stalled.filter((one) => one.isBackingOff(now)));
+    const frozen = stalled.filter((one) => !backingOff.has(one));
+    this.#closeAbove(allowedBytes, frozen);
+    this.#closeAbove(backingOffShare * sharedBytes, [...backingOff]);
+  }
+
+  /** Closes those that have stalled longest. */
+  #closeAbove(allowedBytes: number, stalled: RequestingConnection[]): void {
+    const { frames } = this;
+    let excessBytes = this.#frameBytesOf(stalled) - allowedBytes;
+    for (const connection of stalled.sort((a, b) => a.silentSince - b.silentSince)) {
       if (excessBytes <= 0 || !frames.isShort) return;
       excessBytes -= frames.bytesOf(connection.assembler);
       this.#budget.note('closed', connection.clientKey);

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { connectionLimits } from '../../../common/peer/limits.ts';
 import { produceFrame, setUp } from '../../../test/support/server/admission-bench.ts';
 import type { Endpoint, MemoryStream } from '../../../test/support/server/endpoint.ts';
 import type { Connection } from './connection.ts';
@@ -30,10 +31,15 @@ class Sender {
 }
 
 class Bench {
-  readonly parts = setUp(limit);
-  readonly endpoint = this.parts.endpoint;
+  readonly parts: ReturnType<typeof setUp>;
+  readonly endpoint: Endpoint;
   readonly senders: Sender[] = [];
   peakBytes = 0;
+
+  constructor(limitBytes: number = limit) {
+    this.parts = setUp(limitBytes);
+    this.endpoint = this.parts.endpoint;
+  }
 
   open(count: number, bytesMax = Infinity, frameBytes = 1_000_000): Sender[] {
     const frame = produceFrame(frameBytes);
@@ -90,22 +96,29 @@ test('of many stalled senders, those that have stalled longest are closed', asyn
 for (const unreadMs of [10_000, 100_000])
   test(`senders whose packets were dropped for ${unreadMs} ms get as long to send them again`, async () => {
     const bench = new Bench();
-    const senders = bench.open(10, 900_000);
+    const senders = bench.open(8, 900_000);
     bench.dropPackets(senders, unreadMs);
     await bench.run(unreadMs - 100);
-    bench.open(5);
+    bench.open(20);
     await bench.run(frozenSenderMs);
-    assert.deepEqual([closedOf(senders), bench.parts.started.length], [0, 5]);
+    assert.deepEqual([closedOf(senders), bench.parts.started.length], [0, 20]);
     bench.open(20, 900_000);
     await bench.run(500);
-    assert.ok(closedOf(senders) >= 8, `${closedOf(senders)} are closed`);
+    assert.ok(closedOf(senders) >= 6, `${closedOf(senders)} are closed`);
   });
 
-test('frames that pass stalled ones in turn do not take ever more memory', async () => {
+test('many senders that vanish after dropped packets neither stop the others nor take ever more memory', async () => {
   const bench = new Bench();
-  const senders = bench.open(60, 900_000);
-  bench.dropPackets(senders, 120_000);
-  await bench.run(100_000);
-  assert.equal(closedOf(senders), 0);
+  bench.dropPackets(bench.open(20, 900_000), 120_000);
+  const honest = bench.open(5);
+  await bench.run(30_000);
+  assert.deepEqual([closedOf(honest), bench.parts.started.length], [0, 5]);
   assert.ok(bench.peakBytes < 1.2 * limit, `${bench.peakBytes} bytes`);
+});
+
+test('with a large budget, stalled frames leave the room for bytes that have already arrived', async () => {
+  const bench = new Bench(1 << 30);
+  bench.open(300, 300_000);
+  await bench.run(3 * frozenSenderMs);
+  assert.ok(bench.peakBytes < 1.5 * connectionLimits.receiveBudgetBytes, `${bench.peakBytes} bytes`);
 });
