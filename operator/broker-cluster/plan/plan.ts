@@ -93,6 +93,8 @@ export interface ClusterPlan {
   readonly settingsProblems: readonly string[];
   /** All brokers have the settings of the spec for TLS, authentication and authorization. */
   readonly isSecured: boolean;
+  /** A StatefulSet must be replaced. The step for that may still be waiting for the adoption of its pod. */
+  readonly needsRelease: boolean;
 }
 
 const immutableFields = ['serviceName', 'podManagementPolicy', 'selector', 'volumeClaimTemplates'] as const;
@@ -404,6 +406,7 @@ function brokersPlan(
     altering: alterations.flatMap((step) => (step.do === 'alter' ? [step.broker.pod.metadata.name] : [])),
     settingsProblems: problemsOf(facts.verdict),
     isSecured: isSecured(desired, facts),
+    needsRelease: !cluster.spec.paused && setSteps.some((step) => step.do === 'release'),
   };
 }
 

@@ -374,12 +374,10 @@ function workSummary({ cluster, facts, plan, outcome }: SummaryInput): Summary |
     return working('WaitingForAddress', `Listener ${unknown.name} has no address yet. See its Service.`);
   }
   // The budget follows the state of the brokers. A follower that is slow for a moment must not make the cluster unready.
-  const pendingStep = plan.steps.find(
-    (step) => step.do === 'release' || (step.do === 'apply' && step.type !== disruptionBudgets),
-  );
-  return pendingStep === undefined
-    ? undefined
-    : working('Applying', 'Objects of the cluster must be updated.');
+  const needsApply = plan.steps.some((step) => step.do === 'apply' && step.type !== disruptionBudgets);
+  return needsApply || plan.needsRelease
+    ? working('Applying', 'Objects of the cluster must be updated.')
+    : undefined;
 }
 
 /** Other updates may wait for a window or an approval while the cluster is ready. But it must not look protected before it is. */

@@ -222,6 +222,7 @@ test('a new StatefulSet is replaced only after it has adopted its pod', async ()
   assert.deepEqual([typeof second, fixture.pod.metadata.ownerReferences], ['string', undefined]);
   await resize('30Gi');
   assert.equal(setUid(), second);
+  assert.equal(fixture.condition('Reconciling'), 'True Applying');
   await fixture.settle();
   assert.notEqual(setUid(), second);
   assert.equal(fixture.pod.metadata.ownerReferences?.[0]?.uid, setUid());
