@@ -49,7 +49,7 @@ async function expireOldest(options: EarlyExpiryOptions, budget: Budget, idBytes
   const { shards, config, clock, timers, tasks, logger } = options;
   const ids = new SupersededIds(config, expiryTime(clock), idBytes);
   let steps = 0;
-  for (const shard of [...shards().all()])
+  for (const shard of Array.from(shards().all()))
     for (const transaction of shard.machine?.transactions() ?? []) {
       if (++steps % idsPerStep === 0 && timers.budget.isSpent()) await timers.budget.nextSlice();
       if (tasks.isStopped) return false;
