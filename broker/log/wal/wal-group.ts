@@ -216,6 +216,8 @@ export class WalGroup {
   }
 
   clear(): void {
+    // Otherwise each quiet partition would keep the memory of its last group, after the pool has dropped that.
+    for (const client of this.clients) if (client.group === this) client.group = undefined;
     if (this.#synced.size > 0) this.#synced.clear();
     this.clients.length = 0;
     this.acks.length = 0;
