@@ -101,7 +101,7 @@ export class WalGroup {
 
   /** True if this group has the client's newest batch or `synced` entry. */
   has(client: WalClient): boolean {
-    // `client.group` and `client.slot` cache the slot in the client's last group. They are stale when that group was cleared.
+    // `client.group` and `client.slot` cache the slot in the client's last group.
     return client.group === this && this.clients[client.slot] === client;
   }
 
