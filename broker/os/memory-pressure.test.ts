@@ -45,6 +45,6 @@ test('after a slow return of free pages, the next one comes early only if the pr
   assert.deepEqual(remediesAt([70, 70, 70], 0, 500), ['tight,pages', '', '']);
 });
 
-test('near the limit, a growth also brings the next collection forward', () => {
-  assert.deepEqual(remediesAt([90, 70, 90]), ['tight,pages,collect', 'pages', 'pages,collect']);
+test('a growth brings no collection forward, so their pauses keep their share of the time', () => {
+  assert.deepEqual(remediesAt([90, 70, 90]), ['tight,pages,collect', 'pages', 'pages']);
 });

@@ -8,7 +8,7 @@ const relaxedShare = 0.5;
 const criticalShare = 0.88;
 /** Each remedy may take this share of the time, also if it does not help. */
 const timeShareMax = 0.02;
-/** After a growth by this share of the limit, a remedy runs again at once. On a busy machine, its next time may be many seconds away. */
+/** After a growth by this share of the limit, free pages go back at once. On a busy machine, their next time may be many seconds away. */
 const growthShare = 0.05;
 const tightCheckMs = 250;
 export const relaxedCheckMs = 1_000;
@@ -28,11 +28,9 @@ export interface LimitedProcess extends MemoryRemedies {
 
 export class MemoryPressure {
   readonly #process: LimitedProcess;
-  /** `lowestBytes` is the lowest use since the remedy has run. */
-  readonly #remedies = {
-    returnFreePages: { allowedAtMs: 0, lowestBytes: Infinity },
-    collect: { allowedAtMs: 0, lowestBytes: Infinity },
-  };
+  readonly #allowedAtMs = { returnFreePages: 0, collect: 0 };
+  /** The lowest use since free pages have gone back. */
+  #lowestBytes = Infinity;
   #isTight = false;
 
   constructor(process: LimitedProcess) {
@@ -45,23 +43,24 @@ export class MemoryPressure {
     if (isTight !== this.#isTight) this.#process.setTight(isTight);
     this.#isTight = isTight;
     const usedBytes = this.#process.usedBytes();
-    for (const one of Object.values(this.#remedies)) one.lowestBytes = Math.min(one.lowestBytes, usedBytes);
+    this.#lowestBytes = Math.min(this.#lowestBytes, usedBytes);
     if (!isTight) return relaxedCheckMs;
+    if (usedBytes > this.#lowestBytes + growthShare * this.#process.limitBytes())
+      this.#allowedAtMs.returnFreePages = 0;
     if (this.#isAbove(tightShare)) this.#apply('returnFreePages');
     if (this.#isAbove(criticalShare)) this.#apply('collect');
     return tightCheckMs;
   }
 
-  #isAbove(share: number, baseBytes: number = 0): boolean {
-    return this.#process.usedBytes() > baseBytes + share * this.#process.limitBytes();
+  #isAbove(share: number): boolean {
+    return this.#process.usedBytes() > share * this.#process.limitBytes();
   }
 
   #apply(remedy: 'returnFreePages' | 'collect'): void {
     const beganMs = this.#process.nowMs();
-    const state = this.#remedies[remedy];
-    if (beganMs < state.allowedAtMs && !this.#isAbove(growthShare, state.lowestBytes)) return;
+    if (beganMs < this.#allowedAtMs[remedy]) return;
     this.#process[remedy]();
-    state.allowedAtMs = beganMs + (this.#process.nowMs() - beganMs) / timeShareMax;
-    state.lowestBytes = this.#process.usedBytes();
+    this.#allowedAtMs[remedy] = beganMs + (this.#process.nowMs() - beganMs) / timeShareMax;
+    this.#lowestBytes = this.#process.usedBytes();
   }
 }
