@@ -10,10 +10,10 @@
 // If the write of a log fails, its batches of this turn are rolled back (rollbacks.ts). Other logs are not affected.
 
 import { DiskError, isOutOfFiles } from '../../common/port/disk.ts';
+import { EarlySyncs } from './checkpoint/early-syncs.ts';
 import { DirtyLogs } from './dirty-logs.ts';
 import type { DiskBacklog } from './disk-backlog.ts';
 import { type DiskHealth, noSpaceForRecords, noSpaceForWal } from './disk-health.ts';
-import { EarlySyncs } from './early-syncs.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
 import { Rollbacks } from './rollbacks.ts';
 import type { StoredPartition, WritePath } from './stored-partition.ts';

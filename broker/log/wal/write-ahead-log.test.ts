@@ -55,6 +55,22 @@ test('a small append passes the waiting batches of other partitions, but no entr
   assert.deepEqual(heard, ['large:1', 'large:2', 'small:1', 'large:4', 'cut:1']);
 });
 
+test('a small append passes neither the synced offset of its partition, nor its deletion', async () => {
+  for (const kind of ['synced', 'drop']) {
+    const { disk, wal, append } = await makeBench();
+    const clientOf = (id: number): WalClient => wal.client(topic, partitionId(id), () => undefined);
+    for (const baseOffset of [0, 1, 2]) append(clientOf(1), baseOffset, 10_000);
+    wal.commit();
+    if (kind === 'synced') wal.synced(clientOf(0), offset(5));
+    else wal.drop(clientOf(0));
+    const last = append(clientOf(1), 3, 10_000);
+    const small = append(clientOf(0), 5);
+    await wal.close();
+    const { entries } = await openWal(disk);
+    assert.deepEqual(entries.slice(-2), [lineOf(last, 1), lineOf(small)], kind);
+  }
+});
+
 test('a truncation also applies to batches that are in flight, queued or being reported', async () => {
   const { wal, append } = await makeBench();
   const heard: number[] = [];

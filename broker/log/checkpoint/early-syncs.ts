@@ -3,21 +3,24 @@
 // The write-ahead log waits behind a running sync. A checkpoint takes seconds on such a disk, and each log would have megabytes to write
 // at its turn. Early syncs write the same bytes in small parts. They promise nothing: only a checkpoint frees the write-ahead log.
 
-import { DiskError } from '../../common/port/disk.ts';
-import type { DiskBacklog } from './disk-backlog.ts';
-import type { DiskHealth } from './disk-health.ts';
-import type { PartitionLog } from './partition-log.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import type { DiskBacklog } from '../disk-backlog.ts';
+import type { DiskHealth } from '../disk-health.ts';
+import type { PartitionLog } from '../partition-log.ts';
 
 /** A smaller sync is not worth its operations. */
 const syncBytesMin = 512 << 10;
 
+type Backlog = Pick<DiskBacklog, 'hasQuickSyncs' | 'isCongested' | 'windowBytes'>;
+type Health = Pick<DiskHealth, 'isClosed' | 'onWriteFailure' | 'state'>;
+
 export class EarlySyncs {
-  readonly #backlog: DiskBacklog;
-  readonly #health: DiskHealth;
+  readonly #backlog: Backlog;
+  readonly #health: Health;
   /** The first one has a sync in flight. */
   readonly #due = new Set<PartitionLog>();
 
-  constructor(backlog: DiskBacklog, health: DiskHealth) {
+  constructor(backlog: Backlog, health: Health) {
     this.#backlog = backlog;
     this.#health = health;
   }
