@@ -91,7 +91,9 @@ async function run(cluster: ScriptedCluster, { ids, delayMs, isReturn }: PowerCu
     createTopicsOf([orders], { replicas: partitions.map(() => [1, 2]) }),
   );
   await cluster.until(() => cluster.isInSync(orders));
-  for (const id of [1, 2]) cluster.machine(id).device.bytesPerMs = 10_000;
+  // The follower is slower, so each acknowledgement waits for its disk.
+  cluster.machine(1).device.bytesPerMs = 40_000;
+  cluster.machine(2).device.bytesPerMs = 10_000;
   writers.start(bulkPartitions, largeBytes);
   writers.start(bulkPartitions, largeBytes);
   for (const index of [0, 3]) writers.start([index], smallBytes);
@@ -127,7 +129,7 @@ for (const [seed, [title, cut]] of Object.entries<PowerCut>({
   'the follower, as a partition moves': { ids: [2], delayMs: 0 },
   'both, as a partition moves': { ids: [2, 1], delayMs: 0 },
   'the leader, as a partition moves': { ids: [1], delayMs: 0 },
-  'both, while two fetchers work': { ids: [2, 1], delayMs: 300 },
+  'both, while two fetchers work': { ids: [2, 1], delayMs: 150 },
   'both, as the partitions return': { ids: [2, 1], delayMs: 0, isReturn: true },
 }).entries())
   test(`a power cut loses no acknowledged record of a backfill: ${title}`, async () => {
