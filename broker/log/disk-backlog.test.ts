@@ -92,7 +92,8 @@ test('a follower fetches more over a distant link, and less while others fill th
 });
 
 test('only a slow disk is congested, and only while bytes wait for it', () => {
-  const [slow, fast] = [new Bench(), new Bench()];
+  const slow = new Bench();
+  const fast = new Bench();
   slow.fill(40_000);
   fast.fill(125_000);
   assert.deepEqual([slow.backlog.isCongested(), slow.backlog.isCongested(mib)], [false, true]);

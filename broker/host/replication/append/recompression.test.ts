@@ -37,7 +37,7 @@ async function recompress(clientIds: readonly string[]): Promise<{ order: string
 }
 
 test('only a few requests hold recompressed batches, however many clients send', async () => {
-  const { heldMax } = await recompress([...'abcdefghijklmnopqrst']);
+  const { heldMax } = await recompress(Array.from('abcdefghijklmnopqrst'));
   assert.ok(heldMax <= 3 * batchesOfRequest, `${heldMax} batches`);
 });
 
