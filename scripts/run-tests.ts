@@ -18,7 +18,7 @@ import { loadPerProcessor, overloadPerProcessor } from '../test/support/machine-
 import { freshSeed, propertySeed } from '../test/support/seed.ts';
 import { storeCosts } from './tests/costs.ts';
 import { thisMachine, withFillers } from './tests/side-by-side.ts';
-import { filesOf, jobsOf, suiteOf, type TestJob } from './tests/suites.ts';
+import { filesOf, jobsOf, type TestJob } from './tests/suites.ts';
 import { type Failure, mayRepeat } from './tests/test-results.ts';
 import { runTests, type TestRun } from './tests/test-run.ts';
 import { addToTotals, busySeconds, minutesTable, type Times, timesOf } from './tests/totals.ts';
@@ -62,8 +62,7 @@ function printResult({ files }: TestJob, run: TestRun): void {
   const verdict = run.failures.length === 0 ? 'ok    ' : 'FAILED';
   const cpuSeconds = Object.values(run.costs).reduce((sum, seconds) => sum + seconds, 0);
   const times = `${run.seconds.toFixed(1).padStart(6)} s, CPU ${cpuSeconds.toFixed(1).padStart(5)} s`;
-  const what =
-    files.length === 1 ? files[0] : `${files.length} files of ${[...new Set(files.map(suiteOf))].join(', ')}`;
+  const what = files.length === 1 ? files[0] : `${files.length} files, ${files[0]} to ${files.at(-1)}`;
   const tests = `${run.passed} passed${run.skipped.length > 0 ? `, ${run.skipped.length} skipped` : ''}`;
   say(`${verdict} ${times}  ${what} (${tests})`);
   for (const skip of run.skipped) say(`       skipped: ${skip}`);
@@ -109,6 +108,7 @@ async function repeat(job: TestJob, first: TestRun): Promise<void> {
 const loads = [loadPerProcessor()];
 setInterval(() => loads.push(loadPerProcessor()), 5_000).unref();
 
+say(`Running ${files.length} files. Short ones share a process, and are reported together when it ends.`);
 await withFillers(jobsOf(files, isLongForm), thisMachine(), runJob);
 for (const [job, first] of toRepeat) await repeat(job, first);
 
@@ -124,13 +124,14 @@ const totals = addToTotals(process.env['TEST_TOTALS'], {
   busySeconds: busySeconds() - busyBefore,
 });
 say(minutesTable(totals));
+say('Suites run side by side. "CI share" is the CPU time that a suite should need in CI, and fails no run.');
 say('`make test-costs` lists the most expensive files');
 const overloaded = (100 * loads.filter((load) => load >= overloadPerProcessor).length) / loads.length;
 say(
   `the load was at most ${Math.max(...loads).toFixed(1)} per processor; overloaded for ${overloaded.toFixed(0)} % of the time`,
 );
 say(
-  `the seed of the property tests was ${propertySeed()}, that of the tests without fixed seeds ${freshSeed()}`,
+  `seeds, for CAUDAL_SEED: ${propertySeed()} in property tests, ${freshSeed()} in tests that draw a new one`,
 );
 for (const line of repeats) say(line);
 // A reader of CI may see only the last lines, so each failed file has just one of them.

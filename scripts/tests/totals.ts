@@ -9,12 +9,12 @@ import type { TestRun } from './test-run.ts';
  * machines differ. The author of a suite that has outgrown its share moves tests to the long form.
  */
 const shares: readonly (readonly [suite: string, cpuMinutes: number])[] = [
-  ['test/kubernetes', 14],
-  ['test/clients/console', 4],
-  ['test/clients', 25],
-  ['test/process', 12],
-  ['test/sim', 11],
-  ['test/rules', 1],
+  ['test/kubernetes', 12],
+  ['test/clients/console', 3],
+  ['test/clients', 23],
+  ['test/process', 13],
+  ['test/sim', 14],
+  ['test/rules', 2],
   ['unit tests', 3],
 ];
 
