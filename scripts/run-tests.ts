@@ -130,9 +130,7 @@ const overloaded = (100 * loads.filter((load) => load >= overloadPerProcessor).l
 say(
   `the load was at most ${Math.max(...loads).toFixed(1)} per processor; overloaded for ${overloaded.toFixed(0)} % of the time`,
 );
-say(
-  `seeds, for CAUDAL_SEED: ${propertySeed()} in property tests, ${freshSeed()} in tests that draw a new one`,
-);
+say(`seeds of this run: ${propertySeed()} in property tests, ${freshSeed()} in tests that draw a new one`);
 for (const line of repeats) say(line);
 // A reader of CI may see only the last lines, so each failed file has just one of them.
 for (const [file, own] of Map.groupBy(failures, ({ file }) => file)) say(`${own.length} failed in ${file}`);
