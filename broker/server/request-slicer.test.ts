@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type { MonotonicMs } from '../../common/base/brand.ts';
 import { mapInSteps } from '../../common/protocol/steps/steps.ts';
 import { Endpoint } from '../../test/support/server/endpoint.ts';
-import { neverAbandoned, RequestSlicer } from './request-slicer.ts';
+import { allInSlices, neverAbandoned, RequestSlicer } from './request-slicer.ts';
 
 test('requests with little remaining work share a slice until it is spent', async (t) => {
   const { timers, clock } = new Endpoint({ routes: [] });
@@ -38,4 +38,23 @@ test('steps that are never abandoned run for a closed connection, and their time
   void slicer.run(neverAbandoned(request), steps).then((all) => (results = all));
   await timers.run({ until: () => results !== undefined });
   assert.deepEqual([results, request.slicedMs], [[2, 5], 6]);
+});
+
+test('very many asynchronous items start in slices, and an early failure rejects the whole', async (t) => {
+  const { timers, clock } = new Endpoint({ routes: [] });
+  const nextSlice = t.mock.method(timers.budget, 'nextSlice');
+  const slicer = new RequestSlicer(timers.budget, clock);
+  const request = { receivedAt: clock.monotonic(), slicer, isClosed: () => false };
+  const items = Array.from({ length: 1_000 }, (_, at) => at);
+  const outcomes: unknown[] = [];
+  const keep = (outcome: unknown): number => outcomes.push(outcome);
+  void allInSlices(request, items, () => Promise.resolve(nextSlice.mock.callCount())).then(keep);
+  void allInSlices(request, items, (at) =>
+    at === 0 ? Promise.reject(new Error('first')) : Promise.resolve(at),
+  ).catch(keep);
+  await timers.run({ until: () => outcomes.length === 2 });
+  const [slices, error] = outcomes as [number[], Error];
+  assert.equal(slices.length, items.length);
+  assert.ok(new Set(slices).size > 10);
+  assert.equal(error.message, 'first');
 });

@@ -8,7 +8,7 @@
 //   and own no pooled memory.
 
 import type { MonotonicMs } from '../../common/base/brand.ts';
-import type { Steps } from '../../common/protocol/steps/steps.ts';
+import { mapInSteps, type Steps } from '../../common/protocol/steps/steps.ts';
 import type { Clock } from '../../common/port/clock.ts';
 import type { TurnBudget } from '../../common/port/turn-budget.ts';
 
@@ -136,4 +136,20 @@ export function inSlices<Result>(
     const step = steps.next();
     if (step.done === true) return step.value;
   }
+}
+
+/** Like `Promise.all(items.map(start))`, but very many items start in slices. */
+export function allInSlices<Item, Result>(
+  request: SlicedRequest | undefined,
+  items: readonly Item[],
+  start: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  if (request?.slicer === undefined || items.length <= stepsAtOnce) return Promise.all(items.map(start));
+  const steps = mapInSteps(items, (item) => {
+    const result = start(item);
+    // An early rejection must not count as unhandled while later items start.
+    result.catch(() => undefined);
+    return result;
+  });
+  return request.slicer.run(request, steps).then((results) => Promise.all(results));
 }

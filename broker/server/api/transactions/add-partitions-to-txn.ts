@@ -31,6 +31,7 @@ import {
 import type { MirrorPhase } from '../../../../common/protocol/mirror/topic-mirror.ts';
 import { numberIn } from '../../../../common/protocol/number-tag.ts';
 import { hasPartition } from '../groups/group-dependencies.ts';
+import { allInSlices, type SlicedRequest } from '../../request-slicer.ts';
 import { route, type AnyRoute } from '../../route.ts';
 import { knownCode, type TransactionDependencies } from './transaction-dependencies.ts';
 
@@ -44,7 +45,7 @@ export function addPartitionsToTxnRoute(dependencies: TransactionDependencies): 
     guard: (guards) => guards.addPartitionsToTxn(severalTransactionsVersion),
     quota: { kind: 'request', isFromBroker: (_, version) => version >= severalTransactionsVersion },
     cost: { kind: 'urgent' },
-    handle: (request, { apiVersion }) => addPartitionsToTxn(dependencies, request, apiVersion),
+    handle: (request, context) => addPartitionsToTxn(dependencies, request, context.apiVersion, context),
     failure: (request, code, { apiVersion }) =>
       responseOf(
         transactionsOf(request, apiVersion).map((transaction) => ({
@@ -62,12 +63,13 @@ export async function addPartitionsToTxn(
   dependencies: TransactionDependencies,
   request: AddPartitionsToTxnRequest,
   version: number,
+  sliced?: SlicedRequest,
 ): Promise<AddPartitionsToTxnResponse> {
-  const results = transactionsOf(request, version).map(async (transaction) => ({
+  const results = await allInSlices(sliced, transactionsOf(request, version), async (transaction) => ({
     transaction,
     codeOf: await decide(dependencies, transaction, version),
   }));
-  return responseOf(await Promise.all(results), version);
+  return responseOf(results, version);
 }
 
 const transactionsOf = (

@@ -9,6 +9,7 @@ import {
   describeTransactionsResponseTransactionState,
   type DescribeTransactionsResponseTransactionState,
 } from '../../../../common/protocol/generated/describe-transactions.ts';
+import { allInSlices } from '../../request-slicer.ts';
 import { route, type AnyRoute } from '../../route.ts';
 import type { TransactionDependencies } from './transaction-dependencies.ts';
 
@@ -34,9 +35,9 @@ export function describeTransactionsRoute({
     guard: (guards) => guards.describeTransactions,
     quota: { kind: 'request' },
     cost: { kind: 'plain' },
-    handle: async ({ transactionalIds }) =>
+    handle: async ({ transactionalIds }, context) =>
       describeTransactionsResponse({
-        transactionStates: await Promise.all([...new Set(transactionalIds)].map(describe)),
+        transactionStates: await allInSlices(context, [...new Set(transactionalIds)], describe),
       }),
     failure: ({ transactionalIds }, code) =>
       describeTransactionsResponse({
