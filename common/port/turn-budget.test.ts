@@ -45,7 +45,12 @@ test('all long work shares half a millisecond of a turn, in the order of its arr
 
 test('slices grow with the other work of the turns, up to 5 ms', async () => {
   assert.equal(longest(await slices('a', 5000, { otherMs: () => 1 })) * stepMs, 2);
-  assert.equal(longest(await slices('a', 10_000, { otherMs: () => 50 })) * stepMs, 5);
+  assert.equal(longest(await slices('a', 10_000, { otherMs: () => 8 })) * stepMs, 5);
+});
+
+test('under an overload, slices grow to a quarter of the time between them, up to 25 ms', async () => {
+  assert.equal(longest(await slices('a', 1000, { otherMs: () => 30 })) * stepMs, 15);
+  assert.equal(longest(await slices('a', 1000, { otherMs: () => 400 })) * stepMs, 25);
 });
 
 test('one long turn causes no long slice', async () => {

@@ -10,12 +10,15 @@
 // - Between two slices lies a whole turn. It reads the requests that have arrived, and passes their records to the disk.
 // - Waiting work continues in the order of its arrival.
 // - Long work cannot starve. If other work makes the turns long, the slices grow to the same length, up to `sliceMsMax`.
+//   Under an overload of the CPU, they grow further, to a quarter of the time between them.
 
 /** A request waits this long for long work, and for the rest of one step. */
 const sliceMsMin = 0.5;
 const sliceMsMax = 5;
 /** Weight of the latest gap in the mean. One long gap, such as a garbage collection, must not cause a long slice. */
 const gapWeight = 1 / 32;
+/** With turns of 100 ms, slices of 5 ms would leave a request for metadata waiting for many seconds. */
+const overload = { shareOfGap: 1 / 4, sliceMsMax: 25 } as const;
 
 /** The event loop, as the port `Timers` describes it. */
 export interface Turns {
@@ -37,6 +40,8 @@ export class TurnBudget {
   /** Mean time that other work has taken between two slices. */
   #meanGapMs = 0;
   #gapBeganMs = 0;
+  /** The gap before the last slice, if long work has waited since then. */
+  #lastGapMs = 0;
   /** The part of the current gap that long work has caused. */
   #chargedMs = 0;
   readonly #waiting: (() => void)[] = [];
@@ -77,8 +82,8 @@ export class TurnBudget {
     return this.#beginSlice();
   }
 
-  #beginSlice(): number {
-    this.#sliceEndMs = this.#nowMs() + Math.max(sliceMsMin, this.#meanGapMs);
+  #beginSlice(leastMs = 0): number {
+    this.#sliceEndMs = this.#nowMs() + Math.max(sliceMsMin, this.#meanGapMs, leastMs);
     return this.#sliceEndMs;
   }
 
@@ -88,13 +93,16 @@ export class TurnBudget {
   }
 
   readonly #runSlice = (): void => {
-    const gapMs = Math.max(0, Math.min(this.#nowMs() - this.#gapBeganMs - this.#chargedMs, sliceMsMax));
+    const gapMs = Math.max(0, this.#nowMs() - this.#gapBeganMs - this.#chargedMs);
     this.#chargedMs = 0;
-    this.#meanGapMs += gapWeight * (gapMs - this.#meanGapMs);
+    this.#meanGapMs += gapWeight * (Math.min(gapMs, sliceMsMax) - this.#meanGapMs);
     this.#dueCount = this.#waiting.length;
+    // Only two long gaps in a row count as an overload.
+    const lastingGapMs = Math.min(gapMs, this.#lastGapMs);
+    this.#lastGapMs = this.#dueCount === 0 ? 0 : gapMs;
     this.#sliceEndMs = undefined;
     if (this.#dueCount === 0) return;
-    this.#beginSlice();
+    this.#beginSlice(Math.min(lastingGapMs * overload.shareOfGap, overload.sliceMsMax));
     this.#continueOne();
   };
 

@@ -1,9 +1,12 @@
 // The Produce requests that cannot be appended in the turn of their arrival. The requests of a connection are appended in their order,
 // and their records stay in memory until then. A request for very many partitions is appended one slice a turn.
+// The large requests of all connections share the appends of a turn (`append-turns.ts`).
 
+import type { Clock } from '../../../../common/port/clock.ts';
 import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
 import type { ProduceRequest, ProduceResponse } from '../../../../common/protocol/generated/produce.ts';
 import type { Answer } from '../../handler.ts';
+import { AppendTurns } from './append-turns.ts';
 import { ConnectionOrder } from './connection-order.ts';
 import type { PreparedRequest } from './prepared-request.ts';
 import { joinedResponse, needsSlices, slicesOf } from './produce-slices.ts';
@@ -19,6 +22,7 @@ interface QueuedSteps {
 
 export class ProduceQueue {
   readonly #timers: Pick<Timers, 'atEndOfTurn'>;
+  readonly #turns: AppendTurns;
   readonly #clientOrder = new ConnectionOrder();
   /**
    * A batch that is redirected within this broker keeps the connection of its client. A later request of that client may wait for the
@@ -26,13 +30,18 @@ export class ProduceQueue {
    */
   readonly #redirectedOrder = new ConnectionOrder();
 
-  constructor(timers: Pick<Timers, 'atEndOfTurn'>) {
+  constructor(timers: Pick<Timers, 'atEndOfTurn'>, clock: Pick<Clock, 'monotonic'>) {
     this.#timers = timers;
+    this.#turns = new AppendTurns(timers, clock);
   }
 
-  /** True if the request must be queued even if its batches need no step. */
+  /** True if the request must be queued even if its batches need no step. Otherwise it counts for this turn. */
   mustWait(prepared: PreparedRequest): boolean {
-    return needsSlices(prepared.request) || this.#orderOf(prepared).isWaiting(prepared.context.connection);
+    return (
+      needsSlices(prepared.request) ||
+      this.#orderOf(prepared).isWaiting(prepared.context.connection) ||
+      !this.#turns.tryTake(prepared.request)
+    );
   }
 
   run(prepared: PreparedRequest, steps: QueuedSteps): Promise<ProduceResponse | undefined> {
@@ -45,15 +54,15 @@ export class ProduceQueue {
       if (slice === slices.at(-1)) prepared.dropRecords();
       return answer;
     };
+    // The last step must come right before the append, so the wait for a turn comes first.
+    const lastStep = (slice: ProduceRequest): Promise<void> =>
+      this.#turns.take(slice)?.then(() => steps.lastStep(slice)) ?? steps.lastStep(slice);
     const appendInOrder = (slice: ProduceRequest): Promise<ProduceResponse | undefined> =>
       this.#orderOf(prepared).run(
         context.connection,
         firstStep,
         () => append(slice),
-        () =>
-          slice === request
-            ? steps.lastStep(slice)
-            : afterNextTurn(this.#timers).then(() => steps.lastStep(slice)),
+        () => (slice === request ? lastStep(slice) : afterNextTurn(this.#timers).then(() => lastStep(slice))),
       );
     const answers = slices.map(appendInOrder);
     // After an error in an earlier slice, the later ones still need their records.

@@ -53,7 +53,7 @@ export class ProduceHandler {
   constructor(dependencies: ProduceDependencies) {
     this.#dependencies = dependencies;
     this.#preparation = new ProducePreparation(dependencies);
-    this.#queue = new ProduceQueue(dependencies.timers);
+    this.#queue = new ProduceQueue(dependencies.timers, dependencies.clock);
   }
 
   handle(request: ProduceRequest, context: RequestContext, gate: RequestGate): Answer<ProduceResponse> {
