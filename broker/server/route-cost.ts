@@ -8,8 +8,8 @@ export type RouteCost<Request> =
    * With `isWrite`, it brings records, and waits only for the disk.
    */
   | { readonly kind: 'urgent'; readonly isWrite?: true }
-  /** The request brings records for the logs of its partitions. It waits for the disk too. */
-  | { readonly kind: 'write'; partitionsOf(request: Request): number }
+  /** The request brings records for the logs of its partitions. It waits for the disk too, and while its handler is behind. */
+  | { readonly kind: 'write'; partitionsOf(request: Request): number; isBehind?(frameBytes: number): boolean }
   /** The request may wait for records for as long as its client likes. */
   | { readonly kind: 'fetch' }
   /** The request commits offsets. */

@@ -32,6 +32,18 @@ function slowDisk() {
   return { ...bench, connect, endRound, order: () => started.map(({ clientId }) => clientId) };
 }
 
+test('a write waits in its socket while its handler is behind', async () => {
+  let isBehind = true;
+  const { endpoint, started, disk } = setUp(256 * mib, () => isBehind);
+  const { stream } = endpoint.connect();
+  stream.deliver(produceFrame(200_000, 'large'));
+  assert.deepEqual([started.length, stream.isPaused], [0, true]);
+  isBehind = false;
+  disk.endRound();
+  await endpoint.turn();
+  assert.equal(started.length, 1);
+});
+
 test('a large writer waits in its socket, and small writes and fetches pass it', async () => {
   const { connect, endRound, order } = slowDisk();
   const first = await connect('large');

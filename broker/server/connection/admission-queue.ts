@@ -1,4 +1,4 @@
-// Decides when a request starts. A request that finds no memory, or a write that finds the disk behind, waits here with its connection.
+// Decides when a request starts. A request that finds no memory, or a write that finds the disk or the CPU behind, waits here with its connection.
 // That connection is then read only up to its backlog, so the client waits in its socket.
 //
 // The order is that of fair queueing: each client gets the same number of bytes, however many connections it has. So a client that sends
@@ -86,6 +86,7 @@ export class AdmissionQueue {
   }
 
   #fits(applicant: Applicant, cost: AnyCost, frameBytes: number): boolean {
+    if (cost.kind === 'write' && cost.isBehind?.(frameBytes) === true) return false;
     if (isWrite(cost) && this.#disk?.hasRoom(applicant.recentWrites, frameBytes) === false) return false;
     return this.#memory.hasRoom(applicant, cost, frameBytes);
   }

@@ -62,7 +62,7 @@ interface AdmissionBench {
   readonly admission: AdmissionQueue;
 }
 
-export function setUp(limit: number): AdmissionBench {
+export function setUp(limit: number, isBehind = (_frameBytes: number): boolean => false): AdmissionBench {
   const started: AdmissionBench['started'] = [];
   const disk = new TestDisk();
   const waiting = <Response>(response: Response) => ({
@@ -77,7 +77,7 @@ export function setUp(limit: number): AdmissionBench {
     routes: [
       route(produceApi, {
         ...write,
-        cost: { kind: 'write', partitionsOf },
+        cost: { kind: 'write', partitionsOf, isBehind },
         handle(request, context) {
           disk.waitingBytes += request.topicData[0]!.partitionData[0]!.records!.length;
           return write.handle(request, context);

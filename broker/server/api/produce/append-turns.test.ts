@@ -33,7 +33,7 @@ class Turns {
   otherMs = 0;
   #nowMs = 0;
   readonly #atEnd: (() => void)[] = [];
-  readonly #handler: ProduceHandler;
+  readonly handler: ProduceHandler;
 
   constructor() {
     const leader = lead(new Replica(new StoredPartition(new LogFixture().log, true)), 0);
@@ -54,14 +54,14 @@ class Turns {
       clock: { monotonic: () => this.#nowMs },
       timers: { atEndOfTurn: (callback: () => void) => this.#atEnd.push(callback) },
     };
-    this.#handler = new ProduceHandler(dependencies as ProduceDependencies);
+    this.handler = new ProduceHandler(dependencies as ProduceDependencies);
   }
 
   send(name: string, partitions: number, { connection = {}, records = smallBatch } = {}): void {
     const partitionData = Array.from({ length: partitions }, (_, index) => ({ index, records }));
     const context: object = { apiVersion: 9, connection };
     const request = produceOf(name, partitionData, { acks: 0 });
-    void this.#handler.handle(request, context as RequestContext, openGate);
+    void this.handler.handle(request, context as RequestContext, openGate);
   }
 
   /** Returns the appends of this turn and of all later ones. */
@@ -95,24 +95,24 @@ async function flood(
 
 test('under an overload, the appends of all connections take 25 ms of a turn', async () => {
   const turns = new Turns();
-  turns.appendMs = 0.25;
+  turns.appendMs = 0.125;
   const counts = await flood(turns, 300, 20);
-  assert.deepEqual(new Set(counts.slice(5, -1)), new Set([100]));
+  assert.deepEqual(new Set(counts.slice(5, -1)), new Set([200]));
 });
 
 test('large batches count by their size', async () => {
   const turns = new Turns();
-  turns.appendMs = 5;
-  const counts = await flood(turns, 500, 1, new Uint8Array(160 << 10));
-  assert.deepEqual(new Set(counts.slice(6, -1)), new Set([5]));
+  turns.appendMs = 1;
+  const counts = await flood(turns, 1_000, 1, new Uint8Array(160 << 10));
+  assert.deepEqual(new Set(counts.slice(4, -1)), new Set([25]));
 });
 
-test('other work leaves one request in each turn, and the allowance returns after it', async () => {
+test('other work leaves 128 units in each turn, and the allowance returns after it', async () => {
   const turns = new Turns();
   turns.otherMs = 200;
-  assert.equal((await flood(turns, 300, 20)).at(-2), 20);
+  assert.equal((await flood(turns, 300, 16)).at(-2), 128);
   turns.otherMs = 0;
-  assert.ok(Math.max(...(await flood(turns, 300, 20))) > 2_000);
+  assert.ok(Math.max(...(await flood(turns, 400, 20))) > 2_000);
 });
 
 test('the slices of wide requests take turns', async () => {
@@ -134,4 +134,15 @@ test('a small request passes the waiting ones, except those of its own connectio
   const [now, next] = (await turns.untilIdle()).map((names) => [...new Set(names)]);
   assert.deepEqual(now, ['first', 'small']);
   assert.deepEqual(next, ['large', 'behind']);
+});
+
+test('while 4 MiB wait for later turns, only small frames may start', async () => {
+  const turns = new Turns();
+  const records = new Uint8Array(1 << 20);
+  let started = 0;
+  for (; started < 100 && !turns.handler.isBehind(records.length); started++) turns.send('t', 1, { records });
+  assert.deepEqual([turns.appended.length, started], [32, 36]);
+  assert.equal(turns.handler.isBehind(1_000), false);
+  assert.equal((await turns.untilIdle()).flat().length, started);
+  assert.equal(turns.handler.isBehind(records.length), false);
 });

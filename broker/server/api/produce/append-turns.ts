@@ -1,6 +1,6 @@
 // Limits what the large Produce requests of all connections append in one turn of the event loop.
 //
-// Otherwise a turn grows with the number of producers. A round of replication takes several turns, and so does a heartbeat.
+// Otherwise a turn grows with the number of their producers. A round of replication takes several turns, and so does a heartbeat.
 // The allowance follows the length of the turns, so it also shrinks while this broker has much to do as a follower.
 // Requests that find it used up continue in later turns, in the order of their arrival.
 
@@ -10,17 +10,30 @@ import type { ProduceRequest } from '../../../../common/protocol/generated/produ
 
 /** The allowance aims at turns of this length. */
 const turnMs = 25;
-const allowanceMin = 16;
+/** Other work can make each turn long, and must not stop the large producers. */
+const allowanceMin = 128;
 const allowanceMax = 2_048;
 /** A request up to this cost is small. It does not count, and does not wait. */
 const smallCostMax = 8;
 const bytesPerUnit = 16 << 10;
 
-/** Each batch costs one unit, and one more for each 16 KiB. */
-function costOf({ topicData }: ProduceRequest): number {
-  let cost = 0;
+export function recordBytesOf({ topicData }: ProduceRequest): number {
+  let bytes = 0;
   for (const { partitionData } of topicData)
-    for (const { records } of partitionData) cost += 1 + Math.floor((records?.length ?? 0) / bytesPerUnit);
+    for (const { records } of partitionData) bytes += records?.length ?? 0;
+  return bytes;
+}
+
+/** Each partition costs one unit, and so do 16 KiB. Joined requests name their partition several times in a row. */
+function costOf(request: ProduceRequest): number {
+  let cost = Math.floor(recordBytesOf(request) / bytesPerUnit);
+  for (const { partitionData } of request.topicData) {
+    let last: number | undefined;
+    for (const { index } of partitionData) {
+      if (index !== last) cost++;
+      last = index;
+    }
+  }
   return cost;
 }
 
@@ -39,11 +52,15 @@ export class AppendTurns {
     this.#clock = clock;
   }
 
+  get isUsedUp(): boolean {
+    return this.#used >= this.#allowance;
+  }
+
   /** Returns true, and counts the request, if it may be appended in this turn. */
   tryTake(request: ProduceRequest): boolean {
     const cost = costOf(request);
     if (cost <= smallCostMax) return true;
-    if (this.#used >= this.#allowance) return false;
+    if (this.isUsedUp) return false;
     if (this.#used === 0) {
       this.#beganMs = this.#clock.monotonic();
       this.#timers.atEndOfTurn(this.#onEndOfTurn);

@@ -65,6 +65,11 @@ export class ProduceHandler {
     return isOld ? this.#convertAndRun(prepared) : this.#run(prepared);
   }
 
+  /** True if a request of this size should not start now. */
+  isBehind(frameBytes: number): boolean {
+    return this.#queue.isBehind(frameBytes);
+  }
+
   #run(prepared: PreparedRequest): Answer<ProduceResponse> {
     const { request, context, gate } = prepared;
     const plan = this.#preparation.plan(prepared);
@@ -128,7 +133,7 @@ export const produceRoute = (handler: ProduceHandler, gate: RequestGate): AnyRou
   route(produceApi, {
     guard: (guards) => guards.produce,
     quota: { kind: 'produce' },
-    cost: { kind: 'write', partitionsOf },
+    cost: { kind: 'write', partitionsOf, isBehind: (frameBytes) => handler.isBehind(frameBytes) },
     overlaps: true,
     repeats: produceRepeats,
     handle: (request, context) => handler.handle(request, context, gate),
