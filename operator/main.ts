@@ -120,5 +120,11 @@ export interface ReleaseArguments extends TaskArguments {
 export const runInstallDefinitions = (given: TaskArguments): Promise<void> =>
   withKubernetes(given, (deps) => installDefinitions(deps, given.limitMs)).catch(reportFailure);
 
-export const runRelease = (given: ReleaseArguments): Promise<void> =>
-  withKubernetes(given, (deps) => cleanUpForUninstall(deps, given)).catch(reportFailure);
+export async function runRelease(given: ReleaseArguments): Promise<void> {
+  // The Job of the chart has this variable if kubectl has created it, and not an uninstall: see hook-release.yaml.
+  if (process.env['APPLIED_AS_PLAIN_YAML'] === 'true') {
+    process.stdout.write('nothing is changed: the hooks of the chart were applied as plain YAML\n');
+    return;
+  }
+  await withKubernetes(given, (deps) => cleanUpForUninstall(deps, given)).catch(reportFailure);
+}

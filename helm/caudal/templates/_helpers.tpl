@@ -66,6 +66,14 @@ that the chart itself uses, such as those of selectors, and no label appears twi
 {{- concat (list .Release.Namespace) .Values.watchNamespaces | uniq | toJson }}
 {{- end }}
 
+{{/*
+Not empty if the chart is rendered with the kinds of a cluster, as by Helm, Flux and Argo CD, which run each hook at its time.
+`helm template` alone knows no kinds. Its output may go to kubectl, which creates all hooks at once and never deletes them.
+*/}}
+{{- define "caudal.knowsHooks" -}}
+{{- if .Capabilities.APIVersions.Has "batch/v1/Job" }}true{{ end }}
+{{- end }}
+
 {{/* Common fields of the pods of hooks and tests. They have the same security context as the pods of the operator. */}}
 {{- define "caudal.podSpec" -}}
 restartPolicy: Never
@@ -103,7 +111,10 @@ resources:
   {{- toYaml .Values.resources | nindent 2 }}
 {{- end }}
 
-{{/* Spec of a hook Job: (dict "root" . "name" ... "args" ... "timeout" ...). With "anonymous" true, it has no service account. */}}
+{{/*
+Spec of a hook Job: (dict "root" . "name" ... "args" ... "timeout" ...). With "anonymous" true, it has no service account. "env" is an
+optional list of variables.
+*/}}
 {{- define "caudal.hookJob" -}}
 backoffLimit: 2
 activeDeadlineSeconds: {{ .timeout }}
@@ -127,11 +138,13 @@ template:
         {{- include "caudal.container" .root | nindent 8 }}
         args:
           {{- toYaml .args | nindent 10 }}
+        {{- $env := default (list) .env }}
         {{- /* Only this variable: another one may refer to a Secret that does not exist while a hook runs. */}}
         {{- range .root.Values.extraEnv }}
-        {{- if eq .name "CAUDAL_NODE_INTERNALS" }}
-        env:
-          {{- list . | toYaml | nindent 10 }}
+        {{- if eq .name "CAUDAL_NODE_INTERNALS" }}{{ $env = append $env . }}{{ end }}
         {{- end }}
+        {{- with $env }}
+        env:
+          {{- toYaml . | nindent 10 }}
         {{- end }}
 {{- end }}

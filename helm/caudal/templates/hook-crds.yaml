@@ -47,6 +47,12 @@ roleRef:
 subjects:
   - {{- toYaml $subject | nindent 4 }}
 {{- end }}
+{{- $spec := include "caudal.hookJob" (dict "root" $root "name" "crds" "timeout" 120 "args" (list "operator" "install-crds")) }}
+{{- /* kubectl neither deletes a Job nor can it change one. So another spec gets another name, and a finished Job expires. */}}
+{{- if not (include "caudal.knowsHooks" .) }}
+{{- $name = printf "%s-%s" $name (sha256sum $spec | trunc 7) }}
+{{- $spec = printf "ttlSecondsAfterFinished: 3600\n%s" $spec }}
+{{- end }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -60,5 +66,5 @@ metadata:
     helm.sh/hook-weight: "-5"
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  {{- include "caudal.hookJob" (dict "root" $root "name" "crds" "timeout" 120 "args" (list "operator" "install-crds")) | nindent 2 }}
+  {{- $spec | nindent 2 }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- if .Values.crds.upgrade }}
+{{- if and .Values.crds.upgrade (include "caudal.knowsHooks" .) }}
 {{- /* Helm reports only the name of a failed Job. This Job runs first, and its name tells users that the image cannot be pulled. */}}
 apiVersion: batch/v1
 kind: Job

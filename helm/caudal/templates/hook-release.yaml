@@ -1,4 +1,10 @@
-{{- if .Values.releaseFinalizers.enabled }}
+{{- /*
+This Job deletes Topics, so only an uninstall may run it. Helm's record of the release cannot prove an uninstall: Flux may keep it in
+another namespace, and Argo CD has none. So plain YAML lacks the Job. Some output still has it, such as that of `helm get hooks`.
+kubectl then creates the ConfigMap below too, and the Job does nothing. Argo CD ignores that ConfigMap, and Helm creates it only for
+a moment, after a rollback.
+*/}}
+{{- if and .Values.releaseFinalizers.enabled (include "caudal.knowsHooks" .) }}
 {{- $root := . }}
 {{- $name := printf "%s-release" (include "caudal.fullname" .) }}
 {{- $cluster := printf "%s-%s" .Release.Namespace $name }}
@@ -8,6 +14,22 @@
 {{- range .Values.watchNamespaces }}
 {{- $args = append $args (printf "--namespace=%s" .) }}
 {{- end }}
+{{- $mark := printf "%s-plain-yaml" (include "caudal.fullname" .) }}
+{{- $fromMark := dict "configMapKeyRef" (dict "name" $mark "key" "applied" "optional" true) }}
+{{- $env := list (dict "name" "APPLIED_AS_PLAIN_YAML" "valueFrom" $fromMark) }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $mark }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "caudal.labels" (dict "root" . "component" "release") | nindent 4 }}
+  annotations:
+    helm.sh/hook: post-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+data:
+  applied: "true"
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -117,5 +139,5 @@ metadata:
     helm.sh/hook-weight: "-5"
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  {{- include "caudal.hookJob" (dict "root" $root "name" "release" "timeout" (add .Values.releaseFinalizers.timeoutSeconds 30) "args" $args) | nindent 2 }}
+  {{- include "caudal.hookJob" (dict "root" $root "name" "release" "timeout" (add .Values.releaseFinalizers.timeoutSeconds 30) "args" $args "env" $env) | nindent 2 }}
 {{- end }}

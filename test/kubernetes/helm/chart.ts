@@ -34,6 +34,9 @@ export interface Rendered {
   readonly [field: string]: unknown;
 }
 
+/** With this flag, `helm template` renders all hooks, as Helm and Argo CD do for a cluster. */
+export const withHooks = '--api-versions=batch/v1/Job';
+
 const release = ['caudal-test', chartFolder, '--namespace', 'streams', '--kube-version', '1.34.0'];
 
 /** `helm template` with one of the sets, and `--set` for each of `settings`. */
@@ -42,6 +45,7 @@ export async function renderText(set: string, settings: readonly string[] = []):
   const args = [
     'template',
     ...release,
+    withHooks,
     '--values',
     valuesPath(set),
     ...settings.flatMap((text) => ['--set', text]),

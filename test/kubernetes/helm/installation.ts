@@ -12,7 +12,7 @@ import { caudalCommand } from '../../support/caudal.ts';
 import type { ApiServer } from '../../support/kubernetes/api-server.ts';
 import { helm, kubectl } from '../../support/kubernetes/tools.ts';
 import { adopt, run, stopChild } from '../../support/process.ts';
-import { chartFolder, type Rendered } from './chart.ts';
+import { chartFolder, type Rendered, withHooks } from './chart.ts';
 import type { Grant, Rule } from './rights.ts';
 
 const jobLimitMs = 120_000;
@@ -110,7 +110,7 @@ export class Installation {
 
   /** Runs a hook like helm does: creates its account and rights, then runs its Job. Returns the output. */
   async runHook(hook: Hook): Promise<string> {
-    const show = ['--show-only', `templates/hook-${hook}.yaml`];
+    const show = [withHooks, '--show-only', `templates/hook-${hook}.yaml`];
     const { stdout } = await helm(this.#server.kubeconfig, ['template', ...this.#where, ...show]);
     const objects = parseAllDocuments(stdout.toString()).map((object) => object.toJS() as Rendered);
     await this.apply(...objects.filter(({ kind }) => kind !== 'Job'));

@@ -1,4 +1,4 @@
-{{- if .Values.tests.enabled }}
+{{- if and .Values.tests.enabled (include "caudal.knowsHooks" .) }}
 apiVersion: v1
 kind: Pod
 metadata:

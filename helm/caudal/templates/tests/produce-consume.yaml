@@ -3,7 +3,7 @@
 {{- range reverse (default (list) .Values.cluster.spec.listeners) }}
 {{- if and (eq (default "Internal" .type) "Internal") (not .tls) (not .authentication) }}{{ $port = int .port }}{{ end }}
 {{- end }}
-{{- if and .Values.tests.enabled .Values.cluster.create $port (not (.Values.cluster.spec.security).authorization) }}
+{{- if and .Values.tests.enabled (include "caudal.knowsHooks" .) .Values.cluster.create $port (not (.Values.cluster.spec.security).authorization) }}
 {{- $bootstrap := printf "%s-bootstrap.%s.svc:%d" .Values.cluster.name .Release.Namespace $port }}
 {{- /* The record contains the uid of the pod, so that the consumer cannot accept a record of an earlier run. */}}
 apiVersion: v1

@@ -612,6 +612,26 @@ metadata:
     helm.sh/hook-weight: "-10"
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 ---
+# Source: caudal/templates/hook-release.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: caudal-test-plain-yaml
+  namespace: streams
+  labels:
+    app.kubernetes.io/component: release
+    app.kubernetes.io/instance: caudal-test
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: caudal
+    app.kubernetes.io/part-of: caudal
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
+  annotations:
+    helm.sh/hook: post-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+data:
+  applied: "true"
+---
 # Source: caudal/templates/hook-crds.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -1027,3 +1047,10 @@ spec:
             - --deployment=streams/caudal-test
             - --lease-name=caudal-operator-caudal-test
             - --timeout=120s
+          env:
+            - name: APPLIED_AS_PLAIN_YAML
+              valueFrom:
+                configMapKeyRef:
+                  key: applied
+                  name: caudal-test-plain-yaml
+                  optional: true

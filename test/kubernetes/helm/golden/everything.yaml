@@ -1849,6 +1849,27 @@ metadata:
     helm.sh/hook-weight: "-10"
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 ---
+# Source: caudal/templates/hook-release.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: caudal-plain-yaml
+  namespace: streams
+  labels:
+    app.kubernetes.io/component: release
+    app.kubernetes.io/instance: caudal-test
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: caudal
+    app.kubernetes.io/part-of: caudal
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: caudal-0.5.0
+    team: data
+  annotations:
+    helm.sh/hook: post-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+data:
+  applied: "true"
+---
 # Source: caudal/templates/hook-crds.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -2526,5 +2547,11 @@ spec:
             - --namespace=streams
             - --namespace=billing
           env:
+            - name: APPLIED_AS_PLAIN_YAML
+              valueFrom:
+                configMapKeyRef:
+                  key: applied
+                  name: caudal-plain-yaml
+                  optional: true
             - name: CAUDAL_NODE_INTERNALS
               value: "off"
