@@ -6,7 +6,13 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { type ConfigDefinition, meaningOf } from './config-definition.ts';
-import { brokerConfigs, brokerFieldConfigs, fieldName, topicConfigs } from './config-tables.ts';
+import {
+  brokerConfigs,
+  brokerFieldConfigs,
+  fieldName,
+  topicConfigs,
+  topicConfigsUnknownToKafka,
+} from './config-tables.ts';
 import { defaultText, parseConfigValue } from './config-value.ts';
 import {
   effectiveBrokerConfig,
@@ -200,6 +206,7 @@ test('topic configurations and their synonyms equal those of Kafka, except for o
     [...topicConfigs.keys()].filter((name) => !names.has(name)),
     ownTopicConfigs,
   );
+  assert.deepEqual(topicConfigsUnknownToKafka, new Set(ownTopicConfigs));
 });
 
 test('broker configurations equal those of Kafka, except for our own', () => {

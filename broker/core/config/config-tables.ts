@@ -82,6 +82,13 @@ export const topicConfigs: ReadonlyMap<string, OverridableConfigDefinition> = ne
   ),
 );
 
+/** The configurations of topics that Apache Kafka 4 refuses. */
+export const topicConfigsUnknownToKafka: ReadonlySet<string> = new Set([
+  ...[...ownTopicConfigDefinitions, ...schemaTopicConfigDefinitions].map(({ name }) => name),
+  'flush.mode',
+  'message.downconversion.enable',
+]);
+
 export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Map(
   [
     ...brokerLogConfigDefinitions,

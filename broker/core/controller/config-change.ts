@@ -34,7 +34,7 @@ import { apiError, noError, type ApiError } from './api-error.ts';
 import { demotionMarkError } from './brokers/demotion-mark.ts';
 import type { ControllerView, ResourceValues } from './controller-view.ts';
 import { PartitionChanges } from './partition-changes.ts';
-import { stateIn } from './state-configs.ts';
+import { stateIn } from '../config/tables/state-configs.ts';
 import { storedTopics } from '../metadata/topics.ts';
 
 export type ConfigOperation = 'set' | 'delete' | 'append' | 'subtract';

@@ -101,7 +101,6 @@ test('the first creator of a topic sets its owner, which can be altered like oth
     const resources = [{ resourceType: 2, resourceName: 'owned', configurationKeys: ['caudal.owner'] }];
     const request = describeConfigsRequest({ resources });
     const { results } = await running.client.connection.request(describeConfigsApi, 4, request);
-    assert.equal(results[0]!.configs[0]!.readOnly, false);
     return results[0]!.configs[0]!.value;
   };
   const one = 'Topic/shop/owned/uid-1';

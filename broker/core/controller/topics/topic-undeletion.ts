@@ -32,7 +32,7 @@ import { purged, removalRecords } from '../../metadata/feature-records/removals.
 import { apiError, type ApiError, noError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { supportProblem } from '../feature-update.ts';
-import { ownerConfig } from '../state-configs.ts';
+import { ownerConfig } from '../../config/tables/state-configs.ts';
 import { FreeNames } from './free-names.ts';
 
 /** An open transaction may know a topic by a former name, so the names are kept for its markers. No transaction outlasts 16 renames. */

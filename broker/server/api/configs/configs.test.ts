@@ -6,6 +6,7 @@ import test from 'node:test';
 import {
   adminFixture,
   ask,
+  contextOf,
   createTopics,
   versionsOf,
   type AdminFixture,
@@ -16,18 +17,21 @@ import { alterConfigsApi, alterConfigsRequest } from '../../../../common/protoco
 import {
   describeConfigsApi,
   describeConfigsRequest,
+  type DescribeConfigsResponse,
   type DescribeConfigsResponseResult,
 } from '../../../../common/protocol/generated/describe-configs.ts';
 import {
   incrementalAlterConfigsApi,
   incrementalAlterConfigsRequest,
 } from '../../../../common/protocol/generated/incremental-alter-configs.ts';
+import { topicConfigsUnknownToKafka } from '../../../core/config/config-tables.ts';
 import { alterConfigsRoute } from './alter-configs.ts';
 import { describeConfigsRoute } from './describe-configs.ts';
 import { incrementalAlterConfigsRoute } from './incremental-alter-configs.ts';
 
 const topic = 2;
 const broker = 4;
+const group = 32;
 type Change = readonly [name: string, operation: number, value: string | null];
 
 async function alter(
@@ -83,7 +87,7 @@ test('only the configuration that was set on the topic has the topic as its sour
     assert.ok(configs.length > 30);
     for (const config of configs) {
       assert.equal(config.configSource === 1, config.name === 'retention.ms', config.name);
-      assert.equal(config.readOnly, false);
+      assert.equal(config.readOnly, topicConfigsUnknownToKafka.has(config.name), config.name);
       if (version >= 3) assert.ok(config.configType > 0 && (config.documentation?.length ?? 0) > 0);
     }
     assert.deepEqual(
@@ -339,33 +343,65 @@ const states: readonly (readonly [string, readonly [number, string], Readonly<Re
   ['the ids of valid client certificates', [broker, ''], { 'ssl.client.certificate.ids': 'a,b' }],
   ['the owner of a user', [broker, ''], { 'caudal.user.owner.CN=ada': '{"namespace":"shop"}' }],
   ['the owner of a subject', [broker, ''], { 'caudal.schema.owner.:.team:shop/money.proto': 'shop' }],
+  ['the ACLs of groups', [broker, ''], { 'caudal.acl.owner.0': 'a,b' }],
   ['the marks of a broker', [broker, '1'], { 'broker.drain': 'true', 'broker.absence': 'restarting' }],
   [
     'the order barrier of a topic',
     [topic, 't'],
     { 'caudal.ordering.barrier': '5:1:2', 'caudal.ordering.outcome': '5:' },
   ],
-  [
-    'the owner of a topic, and the replication factor that it has set',
-    [topic, 't'],
-    { 'caudal.owner': 'Topic/shop/t/1', 'caudal.replication.factor': '1' },
-  ],
+  ['the owner of a topic', [topic, 't'], { 'caudal.owner': 'Topic/shop/t/1' }],
+  ['the wanted replication factor', [topic, 't'], { 'caudal.replication.factor': '1' }],
+  ['the mark of the registry', [topic, 't'], { 'caudal.registry.owned': 'true' }],
+  ['the resets of a group', [group, 'g'], { 'caudal.reset.history': 'a,b' }],
 ];
-for (const [what, resource, state] of states)
+/** Two settings of users, by the type of the resource. */
+const ofUsers: Readonly<Record<number, readonly [string, string]>> = {
+  [topic]: ['retention.bytes', 'caudal.ordering.timeout.ms'],
+  [broker]: ['log.retention.bytes', 'log.retention.ms'],
+  [group]: ['share.delivery.count.limit', 'consumer.heartbeat.interval.ms'],
+};
+
+async function describedToCaudal(
+  fixture: AdminFixture,
+  [resourceType, resourceName, configurationKeys]: readonly [number, string, string[]],
+): Promise<DescribeConfigsResponseResult> {
+  const request = describeConfigsRequest({ resources: [{ resourceType, resourceName, configurationKeys }] });
+  const context = contextOf(describeConfigsApi.key, 4);
+  const connection = { ...context.connection, clientSoftware: 'caudal 0.4.0' };
+  const answer = await describeConfigsRoute(fixture).handle(request, { ...context, connection });
+  return (answer as DescribeConfigsResponse).results[0]!;
+}
+
+for (const [what, resource, state] of states) {
+  const [first, second] = ofUsers[resource[0]]!;
+
   test(`AlterConfigs keeps ${what}, and replaces the other values`, async () => {
     const fixture = await withTopic();
-    const prefix = resource[0] === broker ? 'log.' : '';
-    await replaced(fixture, resource, { ...state, [`${prefix}retention.bytes`]: '9' });
-    const named = { [`${prefix}retention.ms`]: '99' };
+    await replaced(fixture, resource, { ...state, [first]: '9' });
+    const named = { [second]: '9000' };
     assert.deepEqual(await replaced(fixture, resource, named), { ...state, ...named });
   });
 
-test('AlterConfigs changes a kept value that it names, and removes the replication factor of a topic without an owner', async () => {
-  const fixture = await withTopic();
-  await replaced(fixture, [topic, 't'], {
-    'caudal.ordering.outcome': '5:',
-    'caudal.replication.factor': '1',
+  test(`DescribeConfigs shows ${what} as an override only to Caudal's clients`, async () => {
+    const fixture = await withTopic();
+    await replaced(fixture, resource, { ...state, [second]: '9000' });
+    const [ofUser] = (await describe(fixture, [...resource, [second]])).configs;
+    assert.ok(![4, 5].includes(ofUser!.configSource));
+    for (const [name, value] of Object.entries(state)) {
+      const [foreign] = (await describe(fixture, [...resource, [name]])).configs;
+      assert.deepEqual([foreign?.value, foreign?.configSource, foreign?.synonyms[0]?.source], [value, 4, 4]);
+      const [old] = (await describe(fixture, [...resource, [name]], 0)).configs;
+      assert.deepEqual([old?.value, old?.isDefault], [value, true]);
+      const [own] = (await describedToCaudal(fixture, [...resource, [name]])).configs;
+      assert.deepEqual([own?.value, own?.configSource, own?.readOnly], [value, ofUser!.configSource, false]);
+    }
   });
+}
+
+test('AlterConfigs changes a kept value that it names', async () => {
+  const fixture = await withTopic();
+  await replaced(fixture, [topic, 't'], { 'caudal.ordering.outcome': '5:' });
   const named = { 'caudal.ordering.outcome': '' };
   assert.deepEqual(await replaced(fixture, [topic, 't'], named), named);
 });

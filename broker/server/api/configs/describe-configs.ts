@@ -5,6 +5,7 @@
 // - Without configuration keys, or with an empty list, all configurations are returned. Unknown keys are ignored.
 // - Sensitive values are null. The value of an unknown name counts as sensitive.
 // - The mark of a new cluster is no setting. It shows only as the default of `default.replication.factor`.
+// - Other clients than Caudal's see our own configurations with another source or flag (foreign-view.ts).
 // - A broker logger resource returns the log level (broker-loggers.ts).
 //
 // Changes by version: v1 sources and synonyms · v3 types and documentation · v4 flexible
@@ -23,6 +24,7 @@ import { configTypeCode, meaningOf } from '../../../core/config/config-definitio
 import { brokerConfigDefinition } from '../../../core/config/config-tables.ts';
 import { allBrokers, groupOverridesOf, topicOverridesOf } from '../../../core/config/config-layers.ts';
 import { replicatedMark } from '../../../core/config/replicated-default.ts';
+import { isStateConfig } from '../../../core/config/tables/state-configs.ts';
 import { configResourceType, configValuesOf } from '../../../core/metadata/configs.ts';
 import { topicNameProblem } from '../../../core/metadata/topic-name.ts';
 import { errorCode, type ErrorName } from '../../../../common/protocol/error-codes.ts';
@@ -40,6 +42,8 @@ import {
 } from '../../../../common/protocol/generated/describe-configs.ts';
 import type { AdminDependencies } from '../admin-dependencies.ts';
 import { describeLoggers } from './broker-loggers.ts';
+import { foreignViewOf, isForeignSoftware } from './foreign-view.ts';
+import type { RequestContext } from '../../request-context.ts';
 import { route, type AnyRoute } from '../../route.ts';
 import { inSlices } from '../../request-slicer.ts';
 import { mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
@@ -55,7 +59,7 @@ export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
     quota: { kind: 'request' },
     cost: { kind: 'listing', subjectOf: () => 'configs' },
     handle: (request, context) =>
-      inSlices(context, describe(dependencies, request, context.apiVersion), resourcesAtOnce),
+      inSlices(context, describe(dependencies, request, context), resourcesAtOnce),
     failure(request, code): DescribeConfigsResponse {
       const results = request.resources.map(({ resourceType, resourceName }) =>
         describeConfigsResponseResult({ errorCode: code, errorMessage: null, resourceType, resourceName }),
@@ -69,14 +73,18 @@ export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
 function* describe(
   dependencies: Dependencies,
   request: DescribeConfigsRequest,
-  version: number,
+  { apiVersion, connection }: RequestContext,
 ): Steps<DescribeConfigsResponse> {
+  const isForeign = isForeignSoftware(connection.clientSoftware);
   const image = dependencies.metadata.image();
   const fixed = { ...dependencies, metadata: { image: () => image } };
   const described = new Map<string, DescribeConfigsResponseResult>();
   const resultFor = (resource: DescribeConfigsRequestResource): DescribeConfigsResponseResult => {
     const result = resultOf(fixed, request, resource);
-    return version === 0 ? withDefaultFlags(result) : result;
+    const configs = isForeign
+      ? result.configs.map((config) => foreignViewOf(config, resource.resourceType))
+      : result.configs;
+    return { ...result, configs: apiVersion === 0 ? configs.map(withDefaultFlag) : configs };
   };
   const results = yield* mapInSteps(request.resources, (resource) => {
     const { resourceType, resourceName, configurationKeys } = resource;
@@ -89,13 +97,10 @@ function* describe(
   return describeConfigsResponse({ results });
 }
 
-/** Version 0 has a flag instead of the source. */
-const withDefaultFlags = (result: DescribeConfigsResponseResult): DescribeConfigsResponseResult => ({
-  ...result,
-  configs: result.configs.map((config) => ({
-    ...config,
-    isDefault: config.configSource === configSource.default,
-  })),
+/** Version 0 has a flag instead of the source. Tools take each value without that flag for an override. */
+const withDefaultFlag = (config: DescribeConfigsResponseConfig): DescribeConfigsResponseConfig => ({
+  ...config,
+  isDefault: config.configSource === configSource.default || isStateConfig(config.name),
 });
 
 interface ResourceError {

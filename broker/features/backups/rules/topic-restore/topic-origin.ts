@@ -3,7 +3,7 @@
 
 import type { TopicId } from '../../../../../common/base/brand.ts';
 import { barrierConfig, outcomeConfig } from '../../../../../common/base/order-barrier.ts';
-import { ownerConfig } from '../../../../core/controller/state-configs.ts';
+import { ownerConfig } from '../../../../core/config/tables/state-configs.ts';
 import type { ConfigValues } from '../../../../core/metadata/configs.ts';
 import type { TopicRestoreOrder } from '../../../../core/metadata/feature-records/topic-restores.ts';
 import type { ListedPoint } from '../../../bucket/rules/point-key.ts';
