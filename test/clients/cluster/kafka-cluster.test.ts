@@ -1,5 +1,5 @@
 // A Caudal broker joins a cluster of Apache Kafka, copies a partition, leads it, and leaves. As the leader, it also serves the clients that
-// are too old for Kafka 4. live-move/live-move.test.ts has the whole move.
+// are too old for Kafka 4. live-move/live-move.test.ts has the whole move. MirrorMaker 2 uses the same Kafka as its target.
 //
 // Some features of Apache Kafka do not exist in Caudal yet. Their level must be 0, otherwise a broker of ours is refused.
 
@@ -19,6 +19,7 @@ import { messageSet } from '../../support/wire/message-sets.ts';
 import { describeMessages, oldFetchVersions } from '../../support/wire/old-fetch.ts';
 import { recordBytes } from '../../support/wire/responses.ts';
 import { fetchOf } from '../../support/wire/requests.ts';
+import { copyWithMirrorMaker } from './mirror-maker.ts';
 import { MixedCluster } from './mixed-cluster.ts';
 
 const skip = await skipWithout('java');
@@ -47,6 +48,9 @@ describe('a cluster of Apache Kafka', { skip }, () => {
       args: ['--node-id', '9'],
       settings: { 'process.roles': 'broker', 'controller.quorum.bootstrap.servers': kafka.controller },
     });
+
+  test('MirrorMaker 2 copies the topics of the operator into it, with their records and policies', (context) =>
+    copyWithMirrorMaker(context, kafka.bootstrap));
 
   test('a Caudal broker joins, follows, leads and leaves', async () => {
     const { orders } = cluster;

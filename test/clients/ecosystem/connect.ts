@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { reservePort } from '../../support/reserved-port.ts';
-import { Jvm, propertiesText } from './jvm.ts';
+import { Jvm, type Program, propertiesText } from './jvm.ts';
 
 /** The group and the topics of a distributed cluster. */
 export const names = {
@@ -44,7 +44,7 @@ export interface WorkerOptions {
 
 /** Starts connect-standalone with these connectors. It keeps its offsets in a file in the folder. */
 export async function startStandalone(
-  { bootstrap, folder, name }: WorkerOptions,
+  { bootstrap, folder, name, ...program }: WorkerOptions & Pick<Program, 'classPath'>,
   connectors: Readonly<Record<string, ConnectorConfig>>,
 ): Promise<Jvm> {
   const worker = {
@@ -63,7 +63,7 @@ export async function startStandalone(
     args.push(file);
   }
   const mainClass = 'org.apache.kafka.connect.cli.ConnectStandalone';
-  return Jvm.start({ mainClass, args, logFile: join(folder, `${name}.log`) });
+  return Jvm.start({ ...program, mainClass, args, logFile: join(folder, `${name}.log`) });
 }
 
 interface TaskState {

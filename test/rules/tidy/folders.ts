@@ -63,8 +63,8 @@ const mayBorrow: Readonly<Record<string, readonly string[]>> = {
   support: ['test/sim/world/'],
   process: ['test/sim/'],
   rules: ['test/sim/'],
-  // The builds of earlier releases, and their data.
-  clients: ['test/sim/', 'test/process/releases/'],
+  // The builds of earlier releases with their data, and the Topic controller with Kubernetes in memory.
+  clients: ['test/sim/', 'test/process/releases/', 'test/process/operator/topic-operator.ts'],
   // The drivers of foreign programs.
   kubernetes: ['test/sim/', 'test/clients/'],
 };
