@@ -18,6 +18,10 @@ import { agreeToPlan } from '../terminal/consent.ts';
 import { settledTopics, type TransitionOptions } from './transition.ts';
 import { commandText, counted, lagText, topicsText } from './words.ts';
 
+export interface StopOptions extends TransitionOptions {
+  readonly abortCommitted?: boolean;
+}
+
 const namesIn = ({ topics }: MirrorView): string[] => topics.map(({ name }) => name);
 
 /** The selection of a failover also has the topics that were promoted earlier. It changes nothing for them. */
@@ -60,12 +64,12 @@ function resultText(after: MirrorView, isWide: boolean): string {
   return `${done}Aborted ${counted(count, 'open transaction')}, counted for each partition:\n${abortedTable(aborted, isWide)}${advice}\n`;
 }
 
-export async function stopCommand(cluster: Cluster, name: string, options: TransitionOptions): Promise<void> {
+export async function stopCommand(cluster: Cluster, name: string, options: StopOptions): Promise<void> {
   const { dryRun, output } = options;
   await cluster.any();
   const action = 'stop';
   const items = await matchingItems(cluster, { name, action }, options);
-  const failover = { name, action, topics: items } as const;
+  const failover = { name, action, topics: items, abortsCommitted: options.abortCommitted === true } as const;
   const { topics, warnings } = await planFailover(cluster, failover);
   const before = withoutPromoted(viewOfTopics(await describeMirror(cluster, name), topics));
   let after: MirrorView | undefined;

@@ -32,6 +32,8 @@ export interface MirrorAlteration {
   readonly topics?: readonly string[] | undefined;
   /** Stores the settings although the source cluster does not answer. */
   readonly skipsSourceCheck?: boolean;
+  /** For `stop`: also aborts a committed transaction that has lost its marker, if the next one of its producer is incomplete. */
+  readonly abortsCommitted?: boolean;
   readonly validateOnly?: boolean;
 }
 
@@ -52,7 +54,7 @@ export interface MirrorAlterationResult {
   readonly warnings: readonly MirrorRemark[];
 }
 
-/** The cluster has refused an action. A blocked promotion has the code POLICY_VIOLATION. */
+/** The cluster has refused an action. A blocked promotion or failover has the code POLICY_VIOLATION. */
 export class MirrorRefusedError extends ApiError {
   readonly result: MirrorAlterationResult;
   constructor(code: number, resource: string, detail: string | null, result: MirrorAlterationResult) {

@@ -43,7 +43,7 @@ export class KafkaMirrorAdmin implements MirrorAdmin {
         return { topics, blockers: [], warnings };
       } catch (error) {
         const isBlocked = error instanceof MirrorRefusedError && error.result.blockers.length > 0;
-        if (isBlocked && order.action === 'promote') return error.result;
+        if (isBlocked && (order.action === 'promote' || order.action === 'stop')) return error.result;
         throw error;
       }
     });

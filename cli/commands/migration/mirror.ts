@@ -6,7 +6,7 @@ import type { CutOptions } from '../../mirror/cut/cut-command.ts';
 import type { MirrorDescribeOptions } from '../../mirror/describe.ts';
 import type { PromoteOptions } from '../../mirror/promote.ts';
 import type { MirrorDeleteOptions, SteerOptions, SteeringVerb } from '../../mirror/steer.ts';
-import type { TransitionOptions } from '../../mirror/transition.ts';
+import type { StopOptions } from '../../mirror/stop.ts';
 import type { ImportUsersOptions } from '../../mirror/users/import-users.ts';
 import { type ClusterVerbOptions as Common, newClientCommand, withCluster } from '../client-options.ts';
 import { collect, collectSettings, parseDurationMs } from '../parsers.ts';
@@ -208,9 +208,13 @@ const stopVerb = (): Command =>
   )
     .addOption(topicOption())
     .addOption(skipUnmatchedOption())
+    .option(
+      '--abort-committed',
+      'if the failover is refused for a transaction without a marker: abort that too',
+    )
     .addOption(yesOption())
     .addOption(dryRunOption())
-    .action(async (name: string, options: Common & TransitionOptions) => {
+    .action(async (name: string, options: Common & StopOptions) => {
       const { stopCommand } = await import('../../mirror/stop.ts');
       await withCluster(options, (cluster) => stopCommand(cluster, name, options));
     });

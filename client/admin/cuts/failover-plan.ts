@@ -38,7 +38,7 @@ async function groupsByTopic(cluster: Cluster, topic: string): Promise<Map<strin
 
 export async function planFailover(
   cluster: Cluster,
-  failover: Pick<MirrorAlteration, 'name' | 'topics'>,
+  failover: Pick<MirrorAlteration, 'name' | 'topics' | 'abortsCommitted'>,
 ): Promise<MirrorAlterationResult> {
   const plan = await alterMirror(cluster, { ...failover, action: 'stop', validateOnly: true });
   const first = plan.warnings.find(isAboutSkips);

@@ -118,13 +118,15 @@ export interface AlterMirrorRequest {
   replacesUnrelated: boolean;
   /** For fail-back: the plan that a person has agreed to had `listsRevokedAcls`. */
   deletesRevokedAcls: boolean;
+  /** For stop: also abort committed transactions that are joined to an incomplete one. */
+  abortsCommitted: boolean;
   /** For fail-back and recover: the offsets whose removal a person has agreed to. */
   agreedCuts: AlterMirrorRequestAgreedCut[];
   unknownTags?: UnknownTag[];
 }
 
 export function alterMirrorRequest(fields: Partial<AlterMirrorRequest> = {}): AlterMirrorRequest {
-  return { name: '', action: '', configs: [], topics: [], skipsSourceCheck: false, validateOnly: false, planId: 0, replacesUnrelated: false, deletesRevokedAcls: false, agreedCuts: [], ...fields };
+  return { name: '', action: '', configs: [], topics: [], skipsSourceCheck: false, validateOnly: false, planId: 0, replacesUnrelated: false, deletesRevokedAcls: false, abortsCommitted: false, agreedCuts: [], ...fields };
 }
 
 export function readAlterMirrorRequest(reader: Reader, version: number): AlterMirrorRequest {
@@ -150,6 +152,7 @@ export function readAlterMirrorRequest(reader: Reader, version: number): AlterMi
   }
   let replacesUnrelated: boolean = false;
   let deletesRevokedAcls: boolean = false;
+  let abortsCommitted: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -167,11 +170,17 @@ export function readAlterMirrorRequest(reader: Reader, version: number): AlterMi
         reader.endTag(outer);
         continue;
       }
+      if (tag === 2) {
+        const outer = reader.beginTag(size);
+        abortsCommitted = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: AlterMirrorRequest = { name, action, configs, topics, skipsSourceCheck, validateOnly, planId, replacesUnrelated, deletesRevokedAcls, agreedCuts };
+  const value: AlterMirrorRequest = { name, action, configs, topics, skipsSourceCheck, validateOnly, planId, replacesUnrelated, deletesRevokedAcls, abortsCommitted, agreedCuts };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -200,7 +209,8 @@ export function writeAlterMirrorRequest(writer: Writer, value: AlterMirrorReques
   {
     const has0 = value.replacesUnrelated !== false;
     const has1 = value.deletesRevokedAcls !== false;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has2 = value.abortsCommitted !== false;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
@@ -213,6 +223,12 @@ export function writeAlterMirrorRequest(writer: Writer, value: AlterMirrorReques
       const tagged = writer.beginTag();
       tagged.bool(value.deletesRevokedAcls);
       writer.endTag(1, tagged);
+    }
+    if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
+      const tagged = writer.beginTag();
+      tagged.bool(value.abortsCommitted);
+      writer.endTag(2, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

@@ -193,27 +193,35 @@ export interface SurveyMirrorResponseUnmarkedTransaction {
   producerId: number;
   firstOffset: number;
   isCommitted: boolean;
+  isJoined: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function surveyMirrorResponseUnmarkedTransaction(fields: Partial<SurveyMirrorResponseUnmarkedTransaction> = {}): SurveyMirrorResponseUnmarkedTransaction {
-  return { producerId: 0, firstOffset: 0, isCommitted: false, ...fields };
+  return { producerId: 0, firstOffset: 0, isCommitted: false, isJoined: false, ...fields };
 }
 
 export function readSurveyMirrorResponseUnmarkedTransaction(reader: Reader, _version: number): SurveyMirrorResponseUnmarkedTransaction {
   const producerId: number = reader.int64();
   const firstOffset: number = reader.int64();
   const isCommitted: boolean = reader.bool();
+  let isJoined: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        isJoined = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SurveyMirrorResponseUnmarkedTransaction = { producerId, firstOffset, isCommitted };
+  const value: SurveyMirrorResponseUnmarkedTransaction = { producerId, firstOffset, isCommitted, isJoined };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -223,8 +231,16 @@ export function writeSurveyMirrorResponseUnmarkedTransaction(writer: Writer, val
   writer.int64(value.firstOffset);
   writer.bool(value.isCommitted);
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.isJoined !== false;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = 0;
+    if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
+      const tagged = writer.beginTag();
+      tagged.bool(value.isJoined);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

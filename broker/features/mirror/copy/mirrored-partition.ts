@@ -144,7 +144,8 @@ export class MirroredPartition {
   /** A transaction whose outcome the metadata has does not count, because the end of the copy writes its marker. */
   #openTransactions(): number {
     const { producers } = this.copy.leader.stored.log;
-    const decided = stillOpen(this.#state?.unmarkedTransactions ?? [], producers);
+    const whole = this.#state?.unmarkedTransactions.filter(({ isJoined }) => !isJoined) ?? [];
+    const decided = stillOpen(whole, producers);
     return [...producers.transactions.openProducers()].length - decided.length;
   }
 

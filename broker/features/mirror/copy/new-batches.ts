@@ -150,8 +150,10 @@ export class NewBatches {
     }
     if (!isTaken || clear === batches.length) return isTaken;
     if (clear < beforeQuestion) {
-      hanging.forgetOutcome(batches.subarray(clear));
-      copy.pause('The copy waits until the controller has forgotten the outcome of a deleted transaction.');
+      hanging.forgetOutcome(batches.subarray(clear), origin);
+      copy.pause(
+        'The copy waits until the controller has forgotten the outcome of a transaction without a marker.',
+      );
       return false;
     }
     copy.runAside(async () => {

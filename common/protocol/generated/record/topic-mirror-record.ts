@@ -182,27 +182,36 @@ export interface TopicMirrorRecordUnmarkedTransaction {
   producerId: number;
   firstOffset: number;
   isCommitted: boolean;
+  /** It is committed, but the log may have joined a part of the next transaction to it; isCommitted is then false. */
+  isJoined: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function topicMirrorRecordUnmarkedTransaction(fields: Partial<TopicMirrorRecordUnmarkedTransaction> = {}): TopicMirrorRecordUnmarkedTransaction {
-  return { producerId: 0, firstOffset: 0, isCommitted: false, ...fields };
+  return { producerId: 0, firstOffset: 0, isCommitted: false, isJoined: false, ...fields };
 }
 
 export function readTopicMirrorRecordUnmarkedTransaction(reader: Reader, _version: number): TopicMirrorRecordUnmarkedTransaction {
   const producerId: number = reader.int64();
   const firstOffset: number = reader.int64();
   const isCommitted: boolean = reader.bool();
+  let isJoined: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        isJoined = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: TopicMirrorRecordUnmarkedTransaction = { producerId, firstOffset, isCommitted };
+  const value: TopicMirrorRecordUnmarkedTransaction = { producerId, firstOffset, isCommitted, isJoined };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -212,8 +221,16 @@ export function writeTopicMirrorRecordUnmarkedTransaction(writer: Writer, value:
   writer.int64(value.firstOffset);
   writer.bool(value.isCommitted);
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.isJoined !== false;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = 0;
+    if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
+      const tagged = writer.beginTag();
+      tagged.bool(value.isJoined);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

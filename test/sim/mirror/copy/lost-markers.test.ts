@@ -3,7 +3,7 @@
  * the outcome.
  */
 import assert from 'node:assert/strict';
-import { describeMirror } from '../../../../client/admin/mirrors.ts';
+import { alterMirror, describeMirror } from '../../../../client/admin/mirrors.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { attribute, placeBatch } from '../../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
@@ -141,19 +141,51 @@ copyStory(
   },
 );
 
+/** The copy gets the first record of the next transaction. The source has committed that one too, and ends at 5. */
+async function copyPartOfNext(story: CopyStory): Promise<ScriptedPartition> {
+  const partition = await copyWithoutMarker(story, 'commit');
+  await untilStored(story);
+  partition.add(recordAt(2, 1));
+  partition.highWatermark = 5;
+  partition.lastStableOffset = 5;
+  await story.untilEnd(3);
+  return partition;
+}
+
 copyStory(
-  'a failover within the next committed transaction keeps the one without a marker',
+  'a failover within the next committed transaction needs consent, and then shows no part of it',
   async (story) => {
-    const partition = await copyWithoutMarker(story, 'commit');
-    await untilStored(story);
-    partition.add(recordAt(2, 1));
-    // Its second record and its marker never arrive.
-    partition.highWatermark = 5;
-    partition.lastStableOffset = 5;
-    await story.untilEnd(3);
-    assert.deepEqual(await servedAfterFailover(story), ['0', '1', '2']);
+    const { target } = story;
+    await copyPartOfNext(story);
+    story.clusters.cutLink();
+    const refusal = { message: /transaction at offset 0 has lost its marker.*--abort-committed/ };
+    await assert.rejects(story.steer('stop'), refusal);
+    await target.stop(1);
+    await target.start([1]);
+    await assert.rejects(story.steer('stop'), refusal);
+    assert.equal(story.state.phase, 'copying');
+    await alterMirror(target.cluster, { name: 'old', action: 'stop', abortsCommitted: true });
+    await target.eventually('the topic is stopped', () => story.state.phase === 'stopped');
+    assert.deepEqual(await servedBy(story), ['1']);
+    assert.deepEqual(
+      story.state.partitions[0]!.abortedTransactions.map(({ firstOffset }) => firstOffset),
+      [0],
+    );
   },
 );
+
+for (const end of ['has its marker', 'has lost its marker too'])
+  copyStory(`a failover keeps both transactions once the next one is whole, and ${end}`, async (story) => {
+    const partition = await copyPartOfNext(story);
+    partition.add(
+      recordAt(3, 1),
+      end === 'has its marker' ? markerAt(4, 'commit') : batchAt(4, 1, { leaderEpoch: 2 }),
+    );
+    await story.untilEnd(5);
+    await story.untilReported('no transaction is open', ({ openTransactions }) => openTransactions === 0);
+    const later = end === 'has its marker' ? [] : ['4'];
+    assert.deepEqual(await servedAfterFailover(story), ['0', '1', '2', '3', ...later]);
+  });
 
 for (const outcome of ['stored', 'unknown'])
   copyStory(

@@ -146,6 +146,13 @@ const skipWarning = finding(
   'The source cluster is older than Kafka 2.8, and cannot prove the copied offsets. If it has lost records, groups may skip records here.',
 );
 
+const joinedFinding = (firstOffset: number): Finding =>
+  finding(
+    'open-transaction',
+    `The committed transaction at offset ${firstOffset} has lost its marker, and the next one of its producer is not copied to its end. ` +
+      'If the source cluster works, let the mirror copy the rest. Otherwise run `caudal mirror stop` with --abort-committed, which aborts both.',
+  );
+
 export class MirrorRemarks {
   readonly #reports: MirrorReports;
   readonly #settings: MirrorSettings;
@@ -224,6 +231,22 @@ export class MirrorRemarks {
         topic === wholeMirror ? !connectionCauses.has(cause) : names.has(topic) && sideCauses.has(cause),
       );
     return [...groups, ...this.#absentTopics(all), ...notCopied, ...topics.flatMap(topicWarnings)];
+  }
+
+  /** Returns the partitions in which a failover would abort a committed transaction (`../copy/hanging-transactions.ts`). */
+  failoverBlockers(topics: readonly TopicOfMirror[]): Remark[] {
+    return topics.flatMap((topic) => {
+      const found = this.#reports.of(topic).map((report, index) => {
+        const stored = topic.mirror.partitions[index]?.unmarkedTransactions ?? [];
+        // The leader may have copied the marker since.
+        const open = new Set(
+          (report?.history[0]?.unmarkedTransactions ?? stored).map((one) => one.firstOffset),
+        );
+        const joined = stored.find(({ isJoined, firstOffset }) => isJoined && open.has(firstOffset));
+        return joined === undefined ? [] : [joinedFinding(joined.firstOffset)];
+      });
+      return byCause(topic.name, found);
+    });
   }
 
   /** Returns what a failover would lose, as far as the last answers of the source cluster tell. */

@@ -124,7 +124,7 @@ export function decidePromotion(order: MirrorOrder, mirror: MirrorImage): Mirror
   return accepted(records, fields);
 }
 
-/** A failover needs nothing of the source cluster, and nothing blocks it. */
+/** A failover needs nothing of the source cluster. Only a committed transaction that it would abort needs a person's consent. */
 export function decideStop(order: MirrorOrder, mirror: MirrorImage): MirrorDecision {
   const chosen = choose(order, {
     from: ['copying', 'paused', 'holding', 'cutting'],
@@ -132,7 +132,15 @@ export function decideStop(order: MirrorOrder, mirror: MirrorImage): MirrorDecis
   });
   if ('response' in chosen) return chosen;
   const { all, changing, topics } = chosen;
-  const warnings = new MirrorRemarks(mirror, order.reports).failoverWarnings(changing, all);
+  const remarks = new MirrorRemarks(mirror, order.reports);
+  const blockers = remarks.failoverBlockers(changing);
+  const warnings = remarks.failoverWarnings(changing, all);
+  if (blockers.length > 0 && !order.request.abortsCommitted)
+    return refused('POLICY_VIOLATION', `The failover is blocked. ${summaryOf(blockers)}`, {
+      topics,
+      blockers,
+      warnings,
+    });
   // A repeated request for some topics must not end a mirror that `start` has opened again.
   const mayEnd = changing.length > 0 || order.request.topics.length === 0;
   const records = [

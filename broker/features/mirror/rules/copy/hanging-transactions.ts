@@ -7,6 +7,9 @@
 // - The next marker of its producer ends it too. The copy takes that producer's next batch only if both have the same outcome.
 // - A recovery copies the partition again, once the source has deleted the records of the transaction.
 //
+// Until that next marker, the log has *joined* both transactions, and one marker ends them. A commit would show a part of the second one.
+// So the metadata must first replace the commit by `isJoined`. A failover then aborts both, and needs a person's consent for that.
+//
 // Deleted records need no outcome, so any batch may follow them. But the log joins that batch to the open
 // transaction. So the metadata must first forget the outcome, or a failover would apply it to the batch.
 //
@@ -96,13 +99,15 @@ export class HangingTransactions {
     return false;
   }
 
-  /** Returns the size of the batches before the first one that would get the outcome of deleted records. */
+  /** Returns the size of the batches before the first one that would get a stored commit, or the outcome of deleted records. */
   bytesBeforeOldOutcome(batches: Uint8Array, { startOffset }: StableOffsets): number {
     const stored = this.#stored();
     if (stored.length === 0 && this.#found.length === 0) return batches.length;
+    const producers = this.#producers();
     const producerIds = new Set(
-      stillOpen([...stored, ...this.#found], this.#producers())
-        .filter(({ lastOffset }) => lastOffset < startOffset)
+      [...stored, ...this.#found]
+        .filter((one) => isOpen(one, producers))
+        .filter((one) => one.isCommitted || openOf(producers, one.producerId).lastOffset < startOffset)
         .map(({ producerId }) => producerId),
     );
     for (let at = 0; at < batches.length; at += batchBytes(batches, at))
@@ -111,11 +116,18 @@ export class HangingTransactions {
   }
 
   /** Call it each time that `bytesBeforeOldOutcome` stops at this batch. The next report tells the controller. */
-  forgetOutcome(batch: Uint8Array): void {
+  forgetOutcome(batch: Uint8Array, { startOffset }: StableOffsets): void {
     const producerId = batchProducerId(batch, 0);
+    const producers = this.#producers();
+    const stored = this.#stored().find((one) => one.producerId === producerId && isOpen(one, producers));
     // A report with the outcome may be on its way. The metadata would then get it after the append.
-    if (!stillOpen(this.#stored(), this.#producers()).some((one) => one.producerId === producerId)) return;
-    this.#found = this.#found.filter((one) => one.producerId !== producerId);
+    if (stored === undefined) return;
+    if (openOf(producers, producerId).lastOffset < startOffset)
+      this.#found = this.#found.filter((one) => one.producerId !== producerId);
+    else if (stored.isCommitted)
+      this.#found = this.#found.map((one) =>
+        one.producerId === producerId ? { ...one, isCommitted: false, isJoined: true } : one,
+      );
   }
 
   /**
@@ -159,7 +171,8 @@ export class HangingTransactions {
   unknown({ startOffset, lastStableOffset }: StableOffsets): OpenCopiedTransaction[] {
     const { firstOpen } = this.#producers().transactions;
     if (firstOpen === undefined || firstOpen >= lastStableOffset) return [];
-    const known = new Set(this.found.map(({ producerId }) => producerId));
+    // The second of two joined transactions may have lost its marker too.
+    const known = new Set(this.found.filter(({ isJoined }) => !isJoined).map(({ producerId }) => producerId));
     // The source's last stable offset is never below its start, so it says nothing about a transaction that begins there.
     // The last batch counts, because it may belong to the producer's next transaction, which is still open.
     const hasEnded = (open: OpenCopiedTransaction): boolean =>
@@ -171,6 +184,7 @@ export class HangingTransactions {
 
   onFound({ producerId, firstOffset }: OpenCopiedTransaction, isCommitted: boolean): void {
     const others = this.found.filter((one) => one.producerId !== producerId);
-    this.#found = [{ producerId, firstOffset, isCommitted }, ...others].slice(0, transactionsMax);
+    const found = { producerId, firstOffset, isCommitted, isJoined: false };
+    this.#found = [found, ...others].slice(0, transactionsMax);
   }
 }

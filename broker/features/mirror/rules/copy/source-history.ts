@@ -48,7 +48,9 @@ const textOf = (history: SurveyMirrorResponseHistory): string =>
   [
     history.checkedLeaderEpoch,
     ...history.sourceEpochs.map(({ epoch, startOffset }) => `${epoch}@${startOffset}`),
-    ...history.unmarkedTransactions.map(({ producerId, firstOffset }) => `${producerId}:${firstOffset}`),
+    ...history.unmarkedTransactions.map(({ producerId, firstOffset, isCommitted, isJoined }) =>
+      [producerId, firstOffset, isCommitted, isJoined].join(':'),
+    ),
   ].join();
 
 /** Compares the history that a leader knows with the one in the metadata. The leader reports its history only if they differ. */
