@@ -4,6 +4,7 @@
 import { assert } from '../../common/base/assert.ts';
 import type { Offset } from '../../common/base/brand.ts';
 import { createLocalStart, removeLocalStarts } from './files/local-start-file.ts';
+import { nameLogStart } from './files/log-start-file.ts';
 import { fileNames } from './files/snapshot-files.ts';
 import type { LogStore } from './log-store.ts';
 import type { StoredPartition } from './stored-partition.ts';
@@ -15,6 +16,7 @@ export async function dropUploaded(store: LogStore, stored: StoredPartition, off
     offset <= Math.max(stored.coveredOffset, log.localStartOffset),
     'a checkpoint covers the local start',
   );
+  if (!log.hasRemoteRecords) nameLogStart(log.context, log.logStartOffset);
   createLocalStart(log.context, offset);
   log.advanceLocalStart(offset);
   // A truncation would continue such a snapshot without the dropped batches, and could miss the end of a transaction.

@@ -4,6 +4,7 @@ import { assert } from '../../../common/base/assert.ts';
 import { isNoSpace } from '../../../common/port/disk.ts';
 import { writeCheckedFile } from '../files/atomic-file.ts';
 import { encodeLeaderEpochs, leaderEpochCheckpointName } from '../files/leader-epoch-checkpoint.ts';
+import { nameLogStart } from '../files/log-start-file.ts';
 import { partitionMetadataName } from '../files/partition-metadata.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import type { LogStore } from '../log-store.ts';
@@ -63,11 +64,12 @@ async function syncSegments(
   }
 }
 
-/** Only for Kafka's tools and for moved folders: a start reads the epochs from our own checkpoint. */
+/** Only for Kafka's tools, moved folders and a lost checkpoint: a start reads the epochs and the log start from our own checkpoint. */
 function writeEpochs(log: PartitionLog): void {
   if (!log.epochsDirty || !log.hasFolder || log.closed) return;
   const text = new TextEncoder().encode(encodeLeaderEpochs(log.epochs.starts));
   writeCheckedFile(log.context.disk, `${log.directory}/${leaderEpochCheckpointName}`, text);
+  if (log.hasRemoteRecords && nameLogStart(log.context, log.logStartOffset)) log.namesDirty = true;
   log.epochsDirty = false;
 }
 

@@ -1,7 +1,7 @@
 // The sections of the runbook about the start of a broker and its data folder. The cases share one broker, and each leaves it healthy.
 
 import assert from 'node:assert/strict';
-import { cp, mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -169,6 +169,9 @@ scenario('Restart', async (page) => {
   await whileStopped(async () => {}, 'kill');
   assert.deepEqual(await valuesOf(broker, 'restarted'), ['a', 'b', 'c']);
   assert.equal(await leaderEpoch(), epoch + 1);
+  const withoutFile = await whileStopped(() => rm(join(broker.dataFolder, 'caudal-recovery-checkpoint')));
+  page.sees(withoutFile, 'a file of the data folder is lost, so all logs may lack records');
+  assert.deepEqual(await valuesOf(broker, 'restarted'), ['a', 'b', 'c']);
 });
 
 scenario('A partition from a backup', async (page, context) => {

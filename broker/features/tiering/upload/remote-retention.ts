@@ -96,7 +96,7 @@ export function remoteRetention(
     ownsObjects && place.leader.isUnclean && place.leader.hasFollowers && gaps[0]?.from === logStartOffset
       ? gaps[0]
       : undefined;
-  // A log whose checkpoint was lost starts at 0. Its leader epochs still begin at the real start.
+  // A log without a checkpoint starts at 0 if its folder has no `<offset>.log-start` yet. Its leader epochs still begin at the real start.
   const [gap] = gaps;
   const isDeleted = ownsObjects && gap?.from === 0 && gap.end <= (log.epochs.starts[0]?.startOffset ?? 0);
   const firstEnd = isDeleted ? gap.end : (first?.end ?? 0);
