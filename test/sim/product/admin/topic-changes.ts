@@ -52,7 +52,9 @@ export const changeTiering: Action = async (desk) => {
   const settings = prng.pick(tierings);
   if (topic === undefined) return;
   if (settings === turnedOff) ledger.abandoningTopics.add(topic.id);
-  if (await alter(desk, topic.name, { ...usualTiering, ...settings })) desk.fixture.count('changed tiering');
+  if (!(await alter(desk, topic.name, { ...usualTiering, ...settings }))) return;
+  desk.fixture.count('changed tiering');
+  if (settings === turnedOff) ledger.abandoningTopics.delete(topic.id);
 };
 
 export const changePolicy: Action = async (desk) => {

@@ -38,7 +38,7 @@ export class Ledger implements HistoryWatcher {
   readonly purgedTopics: Set<TopicId> = new Set();
   /** A mirror has replaced these topics. They may be gone, but nobody has given up their records. */
   readonly replacedTopics: Set<TopicId> = new Set();
-  /** These topics have had `remote.log.delete.on.disable`, which gives up the records that only the bucket has. */
+  /** A request that turns tiering off may reach these topics now. It gives up the records that their leaders lack on their disks. */
   readonly abandoningTopics: Set<TopicId> = new Set();
   /** Topics have `unclean.leader.election.enable`, which names any loss by an election. */
   electsUncleanly = false;
@@ -214,11 +214,10 @@ export class Ledger implements HistoryWatcher {
     const target = isClosed ? this.of(history.topicId, history.index % fold.to) : undefined;
     const move = { history, term, target, wallMs: simEpochMs + this.nowMs() + this.clockErrorMs };
     const unannounced = passed.filter(({ isReleased }) => !isReleased);
-    if (this.abandoningTopics.has(history.topicId))
-      history.release(
-        passed.filter((record) => this.isInBucket(history, record)),
-        'deletion',
-      );
+    history.release(
+      passed.filter((record) => record.offset < history.givenUpEnd && this.isInBucket(history, record)),
+      'deletion',
+    );
     // An election or a restore cannot wait for an object that a fault has taken.
     if (history.hasChanged)
       history.release(
@@ -247,10 +246,22 @@ export class Ledger implements HistoryWatcher {
   #checkPlace(place: Place): void {
     const { server, topic, history } = place;
     const replica = topic.replicas[history.index];
+    this.#noteGivenUp(place, replica);
     if (replica === undefined || replica.stored.log.closed) return;
     if (this.electsUncleanly && !topic.name.startsWith('__')) history.namedLossFrom = 0;
     if (replica.leader !== undefined) history.follow(replica.leader, server.machine, topic);
     if (place.coveredEnd !== replica.stored.log.localStartOffset) this.#checkCovered(place, replica);
+  }
+
+  /** A leader may drop further segments until it learns that tiering is off. */
+  #noteGivenUp({ server, topic, history }: Place, replica: Replica | undefined): void {
+    const { givers } = history;
+    const isAsked = this.abandoningTopics.has(topic.id);
+    const state = isAsked ? topic.image.partitions[history.index] : undefined;
+    if (state !== undefined) givers.add(state.leader);
+    if (givers.size === 0 || replica === undefined || (topic.config.remoteStorageEnable && !isAsked)) return;
+    if (givers.has(server.acting!.storage.identity.nodeId))
+      history.givenUpEnd = Math.max(history.givenUpEnd, replica.stored.log.localStartOffset);
   }
 
   #placesOn(server: SimServer, image: MetadataImage): Place[] {

@@ -64,6 +64,10 @@ export class PartitionHistory {
   /** All names that the partition has had, such as `orders-0`. */
   readonly names: Set<string> = new Set();
   readonly returns: GroupReturn[] = [];
+  /** The brokers that have led while the administrator turned tiering off. */
+  readonly givers: Set<number> = new Set();
+  /** Their disks have begun at this offset. */
+  givenUpEnd = 0;
   name = '';
   /** By offset. Offsets that were deleted before a restore may have no entry. */
   records: WrittenRecord[] = [];
@@ -131,6 +135,7 @@ export class PartitionHistory {
     this.records = promised.slice();
     this.#branches = [{ firstEpoch: -1, records: this.records }];
     this.#electedAtMs.clear();
+    this.givers.clear();
     this.newest = undefined;
     this.hasChanged = true;
   }
