@@ -62,6 +62,7 @@ export class BackgroundWork {
   readonly #tasks: Tasks;
   #sinceCheckpointMs = 0;
   #sinceActivityMs = 0;
+  #wakeRetention: ((withinMs: number) => void) | undefined;
 
   constructor(options: UpkeepOptions) {
     const { ports, storage, replicas, retention, config } = options;
@@ -108,7 +109,7 @@ export class BackgroundWork {
       this.#sinceActivityMs = 0;
       if (wasIdle) for (const hurry of hurries) hurry();
     });
-    this.#schedule({
+    this.#wakeRetention = this.#schedule({
       name: 'retention',
       intervalMs: () => config().logRetentionCheckIntervalMs,
       run: () => this.#retain(),
@@ -139,6 +140,11 @@ export class BackgroundWork {
       });
   }
 
+  /** Begins a pass of retention now, or after the running one. */
+  hurryRetention(): void {
+    this.#wakeRetention?.(0);
+  }
+
   get #isIdle(): boolean {
     return this.#sinceActivityMs >= idleCheckMs;
   }
@@ -152,7 +158,7 @@ export class BackgroundWork {
   }
 
   /** Call the returned function when the interval has become shorter. */
-  #schedule({ name, intervalMs, run }: UpkeepPass): () => void {
+  #schedule({ name, intervalMs, run }: UpkeepPass): (withinMs?: number) => void {
     let waitMs = intervalMs();
     const nextWaitMs = (): number => (waitMs = intervalMs());
     const loop = this.#tasks.child(name).repeat(waitMs, async () => {
@@ -167,7 +173,7 @@ export class BackgroundWork {
       }
       return nextWaitMs();
     });
-    return () => loop.wake(nextWaitMs());
+    return (withinMs = nextWaitMs()) => loop.wake(withinMs);
   }
 
   async #checkpoint(waitedMs: number): Promise<void> {

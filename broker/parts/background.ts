@@ -7,7 +7,7 @@ import type { Housekeeping } from '../log/housekeeping.ts';
 import { observeCleaner } from '../observe/cleaner-gauges.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
-import type { PartitionsPart } from './partitions.ts';
+import { type PartitionsPart, topicNames } from './partitions.ts';
 import { storageMetrics } from '../observe/tables/broker-metrics.ts';
 
 export interface BackgroundPart extends Part {
@@ -44,6 +44,10 @@ export function backgroundPart(
     housekeeping: work.housekeeping,
     start: configureBypass,
     onMetadata: configureBypass,
+    onConfigs({ ofBrokers, ofTopics }) {
+      for (const name of ofBrokers ? topicNames(replicas) : ofTopics)
+        if (replicas.tiering?.onSettings(name) === true) work.hurryRetention();
+    },
     onListening: () => work.start(),
     observe(registry) {
       observeCleaner({ storage, cleaner: work.cleaner }, registry);

@@ -12,7 +12,7 @@ import { assert } from '../../../common/base/assert.ts';
 import { expiryTime } from '../../../common/port/clock.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import { DiskError } from '../../../common/port/disk.ts';
-import { localRetention, type TieringLimits } from './rules/tiering-rules.ts';
+import { givesUpBucket, localRetention, type TieringLimits } from './rules/tiering-rules.ts';
 import type { ValidOffsets } from '../bucket/rules/valid-offsets.ts';
 import { dropUploaded } from '../../log/local-start.ts';
 import type { LogStore } from '../../log/log-store.ts';
@@ -155,6 +155,8 @@ export class LocalRetention {
     if (limit > log.localStartOffset && !(await secureProducers(this.#store, stored, limit))) return;
     // The log may have changed since the plan, while the drops of other logs waited for the disk.
     if (log.closed || replica.isRewriting || log.truncations !== truncations || this.#store.isClosed) return;
+    // The user has given up only the records that had left the disk by then.
+    if (givesUpBucket(topic.config)) return;
     if (end > this.#replicas.rules.localStartMax(replica, topic.image)) return;
     // `pendingStarts` counts the new log start offsets that are not durable yet.
     if (end <= log.logStartOffset || stored.pendingStarts > 0) return;

@@ -36,6 +36,7 @@ import type { Replica } from '../../host/replication/replica.ts';
 import type { RemoteRetention, Resumption, TieredLookup, Tiering } from '../../host/replication/tiering.ts';
 import type { BucketCalls } from '../bucket/bucket-calls.ts';
 import type { BucketCheck } from '../bucket/bucket-check.ts';
+import { GivenUpBuckets } from './given-up-buckets.ts';
 import { noteSourceStart } from './invalid/start-notes.ts';
 import { UncleanRecoveries } from './invalid/unclean-recoveries.ts';
 import { LocalRetention, type TieredReplica } from './local-retention.ts';
@@ -80,6 +81,7 @@ export class TieredStorage implements Tiering {
   readonly copyRate: TransferRate;
   readonly #options: TieredStorageOptions;
   readonly #local: LocalRetention;
+  readonly #givenUp: GivenUpBuckets;
   readonly #context: ObjectManagerContext;
   /** Decides if a follower *resumes*: it empties its log, and continues after the records that are in the bucket. */
   readonly #resumptions: FollowerResumptions;
@@ -118,6 +120,7 @@ export class TieredStorage implements Tiering {
     this.copyRate = rate;
     this.buffers = new ReadBuffers(pool, ports.clock, ports.budgets);
     this.#local = new LocalRetention(options.replicas);
+    this.#givenUp = new GivenUpBuckets(ports);
     this.recoveries = new UncleanRecoveries({
       ...shared,
       hasObjects: () => this.bucket.feature.isRaised,
@@ -211,6 +214,7 @@ export class TieredStorage implements Tiering {
       for (const replica of isInternalTopic(topic.name) ? [] : topic.replicas) {
         if (replica === undefined) continue;
         this.remoteOf(replica.stored.log).forgetIdleReader(now);
+        this.#givenUp.observe(topic, replica);
         const role = replica.leader === undefined ? replica.follower : this.objectManagerOf(replica.leader);
         if (uploads) tiered.push({ topic, replica, uploaded: role?.uploaded });
       }
@@ -303,8 +307,20 @@ export class TieredStorage implements Tiering {
   retentionOf(leader: PartitionLeader, local: RetentionFacts): RemoteRetention | undefined {
     const manager = this.objectManagerOf(leader);
     if (manager === undefined) return undefined;
-    if (manager.summary !== undefined) return remoteRetention(manager, local, this.#context.mayWrite());
-    return this.check.problem === undefined ? undefined : unlistedRetention(leader.stored.log, local);
+    const { log } = leader.stored;
+    if (manager.summary === undefined)
+      return this.check.problem === undefined ? undefined : unlistedRetention(log, local);
+    const remote = remoteRetention(manager, local, this.#context.mayWrite());
+    const isGivenUp = this.#givenUp.mustDelete(manager.place.topic, leader);
+    return remote !== undefined && isGivenUp ? { ...remote, abandonedBelow: log.localStartOffset } : remote;
+  }
+
+  onSettings(topicName: string): boolean {
+    const topic = this.#options.replicas.visibleTopicByName(topicName);
+    if (topic === undefined) return false;
+    const hosted = topic.replicas.filter((replica) => replica !== undefined);
+    for (const replica of hosted) this.#givenUp.observe(topic, replica);
+    return hosted.some(({ leader }) => leader !== undefined && this.#givenUp.mustDelete(topic, leader));
   }
 
   /** Finds an offset by timestamp (ListOffsets), in the bucket and on the disk. */

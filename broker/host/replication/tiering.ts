@@ -45,6 +45,8 @@ export interface Tiering {
   uploadedOffset(leader: PartitionLeader): number | undefined;
   /** Undefined until the objects are listed, unless the bucket is down. `local` describes the segments. */
   retentionOf(leader: PartitionLeader, local: RetentionFacts): RemoteRetention | undefined;
+  /** Call it when the settings of a topic may have changed. Returns true if retention must not wait for its next check. */
+  onSettings(topicName: string): boolean;
   /** Rejects like a lookup in the segments. */
   lookUp(lookup: TieredLookup): Promise<TimestampedOffset | undefined>;
 }

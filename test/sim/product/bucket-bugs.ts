@@ -91,4 +91,13 @@ export const bucketBugs: readonly PlantedBug[] = [
     expects: /has forgotten the last batch of producer/,
     words: ['tiered', 'erased disk'],
   },
+  {
+    name: 'each later leader gives up the records that its disk lacks, after tiering is turned off',
+    file: 'broker/features/tiering/given-up-buckets.ts',
+    find: 'this.#witnesses.has(leader) &&',
+    replace: '',
+    expects: /has passed offset \d+, which is within retention/,
+    words: ['tiered', 'change tiering', 'kill', 'erased disk', 'reassignment'],
+    seed: 10,
+  },
 ];

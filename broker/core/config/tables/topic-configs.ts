@@ -292,7 +292,7 @@ export const topicConfigDefinitions = [
     type: 'boolean',
     default: 'false',
     importance: 'medium',
-    documentation: 'Deletes the records that are only in the bucket while remote.storage.enable is false.',
+    documentation: 'With remote.storage.enable=false, deletes the records that the leader has only in the bucket, once.',
     synonyms: [],
   },
   {

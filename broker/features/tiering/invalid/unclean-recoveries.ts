@@ -37,6 +37,7 @@ import {
 } from './log-continuation.ts';
 import { assert } from '../../../../common/base/assert.ts';
 import { type ElectionPhase, electionWait, invalidationsOfElection } from '../rules/unclean-election.ts';
+import { givesUpBucket } from '../rules/tiering-rules.ts';
 import { notesFor } from '../../bucket/rules/history/loss-notes.ts';
 
 export interface UncleanRecoveriesOptions extends ContinuationContext {
@@ -156,9 +157,7 @@ export class UncleanRecoveries {
     find: (context: ContinuationContext, continued: ContinuedLog) => Promise<Found>,
   ): Promise<Found | undefined> {
     const { hasObjects, ownership } = this.#options;
-    const { remoteStorageEnable, remoteLogDeleteOnDisable } = topic.config;
-    // With these two settings, the user has turned tiering off and asked for the deletion of the objects.
-    const isGivenUp = !remoteStorageEnable && remoteLogDeleteOnDisable;
+    const isGivenUp = givesUpBucket(topic.config);
     const { problem } = ownership;
     // The leader epochs of a superseded cluster may collide with those of newer objects.
     if (!hasObjects() || isInternalTopic(topic.name) || isGivenUp || problem?.reason === 'superseded')

@@ -23,6 +23,7 @@ import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
 import { storedTopic, storedTopics, type TopicImage } from '../../../core/metadata/topics.ts';
 import type { ControllerView, ResourceValues } from '../../../core/controller/controller-view.ts';
 import { apiError, type ApiError } from '../../../core/controller/api-error.ts';
+import { givesUpBucket } from './tiering-rules.ts';
 
 interface TopicChange {
   readonly topic: TopicImage;
@@ -38,8 +39,6 @@ const decisiveDefaults = ['log.cleanup.policy', 'caudal.remote.all.topics'];
 
 const isCompacted = ({ cleanupPolicy }: TopicConfig): boolean => cleanupPolicy.includes('compact');
 const uploads = (config: TopicConfig): boolean => config.remoteStorageEnable && !isCompacted(config);
-const givesUpBucket = (config: TopicConfig): boolean =>
-  !config.remoteStorageEnable && config.remoteLogDeleteOnDisable;
 const notesIn = ({ image }: ControllerView): ConfigValues =>
   configValuesOf(image.configs, noteResourceType, '');
 

@@ -16,6 +16,10 @@ export const mayUpload = (name: string, config: TopicConfig): boolean =>
 export const isTiered = (name: string, config: TopicConfig): boolean =>
   config.remoteStorageEnable && mayUpload(name, config);
 
+/** With these two settings, the user has turned tiering off, and has given up the records that the leader had only in the bucket. */
+export const givesUpBucket = (config: TopicConfig): boolean =>
+  !config.remoteStorageEnable && config.remoteLogDeleteOnDisable;
+
 /** The limits for the segments on the disk. As in Kafka, -2 means the retention of the whole topic. */
 export const localRetention = (config: TopicConfig): TieringLimits => ({
   retentionMs: config.localRetentionMs === -2 ? config.retentionMs : config.localRetentionMs,

@@ -85,8 +85,6 @@ export function remoteRetention(
     maxTimestamp: timeOfGap(end),
   }));
   const segments = [...stored, ...missing].sort((left, right) => left.baseOffset - right.baseOffset);
-  const { remoteStorageEnable, remoteLogDeleteOnDisable } = place.topic.config;
-  if (!remoteStorageEnable && remoteLogDeleteOnDisable) return { segments, abandonedBelow: localStartOffset };
   // After an unclean election, a gap at the log start may be a deletion that this replica has missed. The start then
   // moves over the gap. In three cases the start stays, and a read of the gap remains an error:
   // - Without `ownsObjects`, the URL of the bucket may be wrong. The records may then be intact in the right bucket.
