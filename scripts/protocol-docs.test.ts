@@ -18,5 +18,5 @@ test('the APIs that only a cluster serves are listed as supported', async () => 
     assert.ok(supported.includes(`| ${name} |`), name);
     assert.ok(!unsupported.includes(`| ${name} |`), name);
   }
-  assert.ok(unsupported.includes('| CreateDelegationToken |'));
+  assert.ok(unsupported.includes('| StreamsGroupHeartbeat |'));
 });

@@ -11,6 +11,7 @@ import { describeConfigsRoute } from '../server/api/configs/describe-configs.ts'
 import { listConfigResourcesRoute } from '../server/api/configs/list-config-resources.ts';
 import { topicCeiling } from '../server/api/topics/topic-ceiling.ts';
 import { withTlsChangeCheck } from '../server/api/configs/tls-change-check.ts';
+import { delegationTokenRoutes } from '../server/api/security/delegation-tokens.ts';
 import { describeAclsRoute } from '../server/api/security/describe-acls.ts';
 import { describeClientQuotasRoute } from '../server/api/security/describe-client-quotas.ts';
 import { describeLoginRoute } from '../server/api/security/describe-login.ts';
@@ -71,6 +72,7 @@ export function adminPart(
     routes: [
       ...commands,
       ...(node === undefined ? [singleLocationsRoute(context)] : []),
+      ...delegationTokenRoutes(),
       describeAclsRoute(dependencies),
       describeClientQuotasRoute(dependencies),
       describeClusterRoute(dependencies),

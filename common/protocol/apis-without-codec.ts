@@ -1,5 +1,5 @@
-// The APIs of Kafka that Caudal neither serves nor sends: those of delegation tokens and of streams groups. They have no schema and no
-// codec. Their versions are still needed by `kafka-broker-api-versions`, which may ask Apache Kafka, and by the reference page of APIs.
+// The APIs of Kafka that Caudal neither serves nor sends: those of streams groups. They have no schema and no codec.
+// Their versions are still needed by `kafka-broker-api-versions`, which may ask Apache Kafka, and by the reference page of APIs.
 
 import { apiKey } from './api-keys.ts';
 import type { ApiDescription } from './schema.ts';
@@ -9,10 +9,6 @@ function described(name: keyof typeof apiKey, minVersion: number, stableVersion:
 }
 
 export const apisWithoutCodec: readonly ApiDescription[] = [
-  described('CreateDelegationToken', 1, 3),
-  described('RenewDelegationToken', 1, 2),
-  described('ExpireDelegationToken', 1, 2),
-  described('DescribeDelegationToken', 1, 3),
   described('StreamsGroupHeartbeat', 0, 1),
   described('StreamsGroupDescribe', 0, 1),
   described('StreamsGroupTopologyDescriptionUpdate', 0, 0),

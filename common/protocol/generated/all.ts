@@ -35,6 +35,10 @@ import { alterReplicaLogDirsApi } from './alter-replica-log-dirs.ts';
 import { describeLogDirsApi } from './describe-log-dirs.ts';
 import { saslAuthenticateApi } from './sasl-authenticate.ts';
 import { createPartitionsApi } from './create-partitions.ts';
+import { createDelegationTokenApi } from './create-delegation-token.ts';
+import { renewDelegationTokenApi } from './renew-delegation-token.ts';
+import { expireDelegationTokenApi } from './expire-delegation-token.ts';
+import { describeDelegationTokenApi } from './describe-delegation-token.ts';
 import { deleteGroupsApi } from './delete-groups.ts';
 import { electLeadersApi } from './elect-leaders.ts';
 import { incrementalAlterConfigsApi } from './incremental-alter-configs.ts';
@@ -198,6 +202,10 @@ export const allApis: readonly AnyApi[] = [
   describeLogDirsApi,
   saslAuthenticateApi,
   createPartitionsApi,
+  createDelegationTokenApi,
+  renewDelegationTokenApi,
+  expireDelegationTokenApi,
+  describeDelegationTokenApi,
   deleteGroupsApi,
   electLeadersApi,
   incrementalAlterConfigsApi,

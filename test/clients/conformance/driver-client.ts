@@ -61,6 +61,10 @@ export class DriverClient implements GroupClient {
     await this.#ask('deleteTopic', { topic });
   }
 
+  async guessRelease(): Promise<string[]> {
+    return (await this.#ask('guessRelease', {}))['guesses'] as string[];
+  }
+
   async describeTopic(topic: string): Promise<number> {
     return (await this.#ask('describeTopic', { topic }))['partitions'] as number;
   }

@@ -179,6 +179,10 @@ const apisServed = [
   'DescribeGroups',
   'ListGroups',
   'DeleteGroups',
+  'CreateDelegationToken',
+  'RenewDelegationToken',
+  'ExpireDelegationToken',
+  'DescribeDelegationToken',
 ];
 
 /** Some tools fail to start without these keys. */

@@ -37,13 +37,17 @@ const requestsPerVersion = 6;
 const neverDenied = {
   9092: [
     'ApiVersions',
+    'CreateDelegationToken',
     'DescribeCluster',
+    'DescribeDelegationToken',
     'DescribeDeletedTopics',
     'DescribeLogin',
+    'ExpireDelegationToken',
     'GetTelemetrySubscriptions',
     'ListGroups',
     'ListTransactions',
     'PushTelemetry',
+    'RenewDelegationToken',
     'SaslAuthenticate',
     'SaslHandshake',
   ],

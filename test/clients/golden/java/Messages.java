@@ -44,12 +44,11 @@ final class Messages {
     }
 
     /**
-     * Returns true for messages that our code never uses: those of tiered storage, of the local quorum file and of streams groups,
-     * and the APIs of delegation tokens. The records of delegation tokens are used, because a metadata log of Kafka may have them.
+     * Returns true for messages that our code never uses: those of tiered storage, of the local quorum file and of streams groups.
      */
     private static boolean isElsewhere(String entry) {
         return entry.contains("/RemoteLog") || entry.contains("/RemotePartition") || entry.contains("/QuorumStateData")
-            || entry.contains("/StreamsGroup") || entry.matches(".*DelegationToken(Request|Response)Data.*");
+            || entry.contains("/StreamsGroup");
     }
 
     static short lowest(Class<?> type) throws Exception {

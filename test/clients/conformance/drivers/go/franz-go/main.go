@@ -50,6 +50,7 @@ func main() {
 		"send":             c.send,
 		"transact":         c.transact,
 		"read":             c.read,
+		"guessRelease":     c.guessRelease,
 	}, c.join), func(err error) (string, int, bool) {
 		var coded *kerr.Error
 		if errors.As(err, &coded) {
@@ -61,6 +62,23 @@ func main() {
 
 func within() (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.Background(), limit)
+}
+
+func (c *client) guessRelease(*driver.Command) (driver.Result, error) {
+	ctx, cancel := within()
+	defer cancel()
+	brokers, err := c.admin.ApiVersions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	guesses := []string{}
+	for _, broker := range brokers.Sorted() {
+		if broker.Err != nil {
+			return nil, broker.Err
+		}
+		guesses = append(guesses, broker.VersionGuess())
+	}
+	return driver.Result{"guesses": guesses}, nil
 }
 
 func (c *client) createTopic(command *driver.Command) (driver.Result, error) {
