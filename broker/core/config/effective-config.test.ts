@@ -106,6 +106,16 @@ test('a broker describes its effective retention as log.retention.ms', () => {
   assert.equal(entry(entries, 'log.flush.interval.messages').value, '9223372036854775807');
 });
 
+test('a broker describes its id under both names, and its roles, also if nobody has set them', () => {
+  const identityOf = (...given: [string, string][]): (string | null)[] => {
+    const entries = brokerConfigEntries(layersOf({ static: given }));
+    return ['node.id', 'broker.id', 'process.roles'].map((name) => entry(entries, name).value);
+  };
+  assert.deepEqual(identityOf(), ['1', '1', 'broker,controller']);
+  assert.deepEqual(identityOf(['node.id', '7']), ['7', '7', 'broker,controller']);
+  assert.deepEqual(identityOf(['node.id', '0'], ['process.roles', 'broker']), ['0', '0', 'broker']);
+});
+
 test('the broker configurations that tools read exist', () => {
   const names = new Set(brokerConfigEntries(noConfigLayers).map(({ name }) => name));
   for (const name of [

@@ -118,9 +118,16 @@ function findAll(synonyms: readonly ConfigSynonym[], layers: BrokerConfigLayers)
   add(configSource.default, (definition) =>
     definition.name === defaultFactorConfig && hasReplicatedDefault(layers.cluster)
       ? String(replicatedFactor)
-      : definition.default,
+      : defaultOfNode(definition, layers),
   );
   return found;
+}
+
+/** Each node of Kafka has an id under both names, and roles. A node of Caudal with only one role has set `process.roles`. */
+function defaultOfNode(definition: BrokerConfigDefinition, layers: BrokerConfigLayers): string | null {
+  if (definition.name === 'process.roles') return 'broker,controller';
+  if (definition.name !== 'broker.id') return definition.default;
+  return layers.static.get('node.id') ?? brokerConfigs.get('node.id')!.default;
 }
 
 /** Broker settings that also take the value of their older name. */

@@ -224,3 +224,11 @@ test('a successful FindCoordinator has the message NONE up to version 3, and an 
   const [first] = (await connection().request(findCoordinatorApi, 4, request)).coordinators;
   assert.deepEqual([first?.errorCode, first?.errorMessage], [0, '']);
 });
+
+test('a broker describes its id under the older name too, and its roles', async () => {
+  const { configs } = await described(broker, '1', 'broker.id', 'process.roles');
+  assert.deepEqual(Object.fromEntries(configs.map(({ name, value }) => [name, value])), {
+    'broker.id': '1',
+    'process.roles': 'broker,controller',
+  });
+});
