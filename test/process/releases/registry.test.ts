@@ -47,10 +47,13 @@ async function fill(broker: CaudalPeer): Promise<void> {
   await ask(broker, 'PUT /mode/carts', { mode: 'READONLY' });
 }
 
-/** Since 0.3.0, the schema of an id also names one of its versions. The test registers that whole response, so the fields do no harm. */
+/**
+ * Later releases also name a version of the schema of an id, and tell if that of a GUID is deleted. The test registers the whole response
+ * for an id, so the fields do no harm.
+ */
 function withoutLaterFields(line: string, text: string): string {
-  if (!/\/ids\/\d+\?/.test(line)) return text;
-  const later = ['subject', 'version', 'ts', 'deleted'];
+  if (!/\/schemas\/(ids|guids)\/[^/]+\?/.test(line)) return text;
+  const later = ['subject', 'version', 'ts', 'deleted', 'foundById'];
   return JSON.stringify(Object.entries(JSON.parse(text) as object).filter(([name]) => !later.includes(name)));
 }
 

@@ -80,13 +80,14 @@ const oneOf = <Name extends string>(names: readonly Name[], value: unknown): Nam
 /**
  * Removes `version` from a body that is a response of `GET /schemas/ids/ID`. Programs send that whole response back, under any
  * subject. Its `version` only tells where the schema was found, and must not count as a request for that version.
- * That response has `guid` and `subject`, but never `id` or `"deleted": false`. A body with one of these two keeps its version, for
- * example a response of `GET /subjects/SUBJECT/versions/VERSION`.
+ * That response has `guid` and `subject`, but never `id`. It has `"deleted": false` only together with `foundById`. Any other body keeps
+ * its version, for example a response of `GET /subjects/SUBJECT/versions/VERSION`, also without its `id`.
  */
 export function withoutFetchedVersion(body: unknown): unknown {
   if (!isJsonFields(body)) return body;
-  const { guid, subject, version, id, deleted } = body;
-  const isFetched = !isAbsent(guid) && !isAbsent(subject) && isAbsent(id) && deleted !== false;
+  const { guid, subject, version, id, deleted, foundById } = body;
+  const isFetched =
+    !isAbsent(guid) && !isAbsent(subject) && isAbsent(id) && (deleted !== false || foundById === true);
   return isFetched && isRegistryNumber(version) ? { ...body, version: undefined } : body;
 }
 

@@ -422,11 +422,11 @@ test('the schema of an id names a version, but only of a subject that the caller
     return [subject, version, deleted];
   };
   assert.deepEqual(await placeOf('ids/1'), ['s', 1, true]);
-  assert.deepEqual(await placeOf('ids/5'), ['user', 1, undefined]);
-  assert.deepEqual(await placeOf('ids/5?subject=user2'), ['user2', 1, undefined]);
-  assert.deepEqual(await placeOf('ids/5?subject=user', 'alice'), ['user2', 1, undefined]);
+  assert.deepEqual(await placeOf('ids/5'), ['user', 1, false]);
+  assert.deepEqual(await placeOf('ids/5?subject=user2'), ['user2', 1, false]);
+  assert.deepEqual(await placeOf('ids/5?subject=user', 'alice'), ['user2', 1, false]);
   assert.deepEqual(await placeOf('ids/4', 'alice'), [undefined, undefined, undefined]);
-  assert.deepEqual(await placeOf(`guids/${guid}`), [undefined, undefined, undefined]);
+  assert.deepEqual(await placeOf(`guids/${guid}`), [undefined, undefined, false]);
 });
 
 test('another context answers for the default one, if a consumer gets the same schema for that id', async () => {

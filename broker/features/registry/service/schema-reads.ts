@@ -131,15 +131,20 @@ export async function getSchema(call: ServiceCall, schema: StoredSchema): Promis
     subject: subject.name,
     version,
     ...(ts !== undefined && { ts }),
-    // It is never false, so that `withoutFetchedVersion` recognizes this response.
-    ...(!isLive(named) && { deleted: true }),
+    deleted: !isLive(named),
+    // Only Caudal has this field. `withoutFetchedVersion` recognizes the response by it.
+    foundById: true,
   });
 }
 
 /** A schema can have several GUIDs. The response has the one that the client knows. */
 export async function getSchemaByGuid(call: ServiceCall, guid: string): Promise<RegistryResponse> {
   const [schema] = await schemasOfGuid(call, guid);
-  return schemaResponse(call, schema!, { guid: guid.toLowerCase() });
+  const named = await versionToName(call, schema!);
+  return schemaResponse(call, schema!, {
+    guid: guid.toLowerCase(),
+    ...(named !== undefined && { deleted: !isLive(named) }),
+  });
 }
 
 export async function getSchemaText(

@@ -33,9 +33,9 @@ const oldFields: Partial<Record<RegistryOperation, readonly string[]>> = {
   setConfig: ['compatibility'],
 };
 
-/** The fields that came with the client 8.0, which needs Java 11. */
+/** The fields that came with the client 8.0, which needs Java 11, and our own field that accompanies them. */
 const fieldsOf8: Partial<Record<RegistryOperation, readonly string[]>> = {
-  getSchema: ['guid', 'ts', 'deleted', 'subject', 'version'],
+  getSchema: ['guid', 'ts', 'deleted', 'subject', 'version', 'foundById'],
   getVersion: ['guid', 'ts', 'deleted'],
   listSchemas: ['guid', 'ts', 'deleted'],
 };
