@@ -35,7 +35,7 @@ import { schemaCommand } from './commands/schema/schema.ts';
 import { topicCommand } from './commands/topic.ts';
 import { transactionCommand } from './commands/transaction.ts';
 import { userCommand } from './commands/access/user.ts';
-import { adviceFor } from './habits.ts';
+import { withOurForm } from './habits.ts';
 import { kafkaToolNamed, missingToolText } from './kafka-tools/names.ts';
 import { UsageError } from './terminal/failure.ts';
 import { version } from './version.ts';
@@ -87,7 +87,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
 
 /**
  * If `firstWord` of the command line names a command, the program has only that one. Defining the others would delay its start.
- * Throws UsageError if it names a tool of Kafka, or is `check-move` without `cluster`.
+ * Throws UsageError if it names a tool of Kafka.
  */
 export function buildProgram(runs: Runs, firstWord = '', secondWord = ''): Command {
   const missing = missingToolText(firstWord);
@@ -97,8 +97,6 @@ export function buildProgram(runs: Runs, firstWord = '', secondWord = ''): Comma
     throw new UsageError(
       `unknown command '${firstWord}'; use \`caudal kafka-tool ${tool}\` with the same arguments`,
     );
-  if (firstWord === 'check-move')
-    throw new UsageError("unknown command 'check-move'; use `caudal cluster check-move`");
   const program = new Command('caudal')
     .description('a log broker that speaks the Kafka protocol, and its tools')
     .version(version, '-V, --version', 'print the version');
@@ -153,10 +151,7 @@ function configure(command: Command, path: string): void {
           .trim()
           .replace(/\s*\n\s*/g, ' ')
           .replace(/\.$/, '');
-        const [, flag] = /^unknown option '([^'=]+)/.exec(message) ?? [];
-        const advice = flag === undefined ? undefined : adviceFor(command, path, flag);
-        const problem = advice === undefined ? message : `unknown option '${flag}'; ${advice}`;
-        write(`caudal: ${problem}; see \`${path} --help\`\n`);
+        write(`caudal: ${withOurForm(command, path, message)}; see \`${path} --help\`\n`);
       },
     });
 }

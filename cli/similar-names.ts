@@ -1,5 +1,6 @@
-/** Suggests the topic or group that a mistyped name probably means. The cluster lists only names that the user may see. */
+/** Suggests the topic, group or setting that a mistyped name probably means. The cluster lists only names that the user may see. */
 import { nearestName } from '../common/base/text/nearest-name.ts';
+import { inBaseUnit, unitOfSetting } from '../common/base/text/typed-amounts.ts';
 import { groupsOn } from '../client/admin/bulk.ts';
 import { listTopics } from '../client/admin/topics.ts';
 import type { Cluster } from '../client/cluster.ts';
@@ -31,10 +32,21 @@ export async function suggestionFor(cluster: Cluster, kind: string, name: string
   }
 }
 
-/** Returns the failure of a command, with suggestions for the names that it did not find. */
-export async function withSuggestions(cluster: Cluster, error: unknown): Promise<unknown> {
+/** A broker suggests only the name retention.ms for retention.hours=24. With the same number, that would delete all records. */
+function withConvertedValues(message: string, settings: unknown): string {
+  return message.replace(/(?<=config name: (\S+)\. Did you mean )\S+(?=\?)/g, (meant, name: string) => {
+    const value: unknown = settings instanceof Map ? settings.get(name) : undefined;
+    const converted = inBaseUnit(name);
+    if (typeof value !== 'string' || converted === undefined) return meant;
+    if (unitOfSetting(meant) !== unitOfSetting(converted.name)) return meant;
+    return `${meant}=${value}${/^[\d.]+$/.test(value) ? converted.unit : ''}`;
+  });
+}
+
+/** Returns the failure of a command, with suggestions for the names that it did not find. `settings` is its option `--config`. */
+export async function withSuggestions(cluster: Cluster, error: unknown, settings: unknown): Promise<unknown> {
   const message = explain(error) ?? '';
-  const lines = message.split('\n');
+  const lines = withConvertedValues(message, settings).split('\n');
   for (const [at, line] of lines.slice(0, linesMax).entries()) {
     const [problem, kind, name] = missingNameLine.exec(line) ?? [];
     const suggestion = problem === undefined ? '' : await suggestionFor(cluster, kind!, name!);

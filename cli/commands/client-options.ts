@@ -106,7 +106,7 @@ export async function chosenCluster(choice: ClusterChoice): Promise<ChosenCluste
 
 /** Runs `work` with a client for the cluster. Always closes the client at the end. */
 export async function withCluster<T>(
-  options: ClientOptions,
+  options: ClientOptions & { readonly config?: unknown },
   work: (cluster: Cluster, settings: SecuritySettings) => Promise<T>,
 ): Promise<T> {
   const chosen = await chosenCluster(options);
@@ -114,7 +114,7 @@ export async function withCluster<T>(
   try {
     return await work(cluster, settings);
   } catch (error) {
-    throw await (await import('../similar-names.ts')).withSuggestions(cluster, error);
+    throw await (await import('../similar-names.ts')).withSuggestions(cluster, error, options.config);
   } finally {
     cluster.close();
   }

@@ -58,6 +58,7 @@ interface QueueOptions extends Pick<ShareConsumeOptions, 'acknowledge'> {
 /** The options that a share group replaces, each with the way to get its effect. */
 const notForQueues = {
   from: '--from: the group has one position for all members; see `caudal group reset --help`',
+  until: '--until: the group has one position for all members; use --max or --exit',
   partition: '--partition: the group assigns the partitions',
   readCommitted: '--read-committed: use `caudal group alter --config share.isolation.level=read_committed`',
 } as const;
@@ -105,6 +106,11 @@ export function consumeCommand(): Command {
         .default({ kind: 'end' } satisfies StartPosition, 'end')
         .argParser((text) => parseStartPosition(text)),
     )
+    .option(
+      '--until <place>',
+      'stop before this position, in the forms of --from; implies --exit, and --from start unless that is given',
+      (text: string) => parseStartPosition(text),
+    )
     .option('-p, --partition <number,...>', 'partitions to read (default: all)', collectPartition)
     .option('-n, --max <count>', 'stop after this number of records', parseInteger({ min: 1 }))
     .option('-e, --exit', 'stop at the current end of the log instead of waiting for new records', false)
@@ -137,8 +143,16 @@ export function consumeCommand(): Command {
       const { shareGroup } = options;
       checkQueueOptions(command, shareGroup);
       const format = options.output === 'json' ? jsonFormat : options.format;
+      // From the end of the log, --until would print nothing.
+      const isFromStart = options.until !== undefined && command.getOptionValueSource('from') === 'default';
+      const from: StartPosition = isFromStart ? { kind: 'start' } : options.from;
       await withCluster(options, async (cluster, settings) => {
-        const chosen = { ...options, format, openRegistry: await registryOpener(options, settings, cluster) };
+        const chosen = {
+          ...options,
+          from,
+          format,
+          openRegistry: await registryOpener(options, settings, cluster),
+        };
         if (shareGroup === undefined)
           return (await import('../consume/consume.ts')).runConsume(cluster, topic, chosen);
         const { runShareConsume } = await import('../consume/share-consume.ts');

@@ -20,6 +20,8 @@ const maxWaitMs = 500;
 
 export interface ConsumeOptions {
   readonly from: StartPosition;
+  /** Stops before this position, or at the current end of the log if that comes first. */
+  readonly until?: StartPosition;
   /** Undefined: all partitions. */
   readonly partition?: readonly number[];
   readonly max?: number;
@@ -40,7 +42,8 @@ export async function runConsume(cluster: Cluster, topic: string, options: Consu
   const route = await cluster.routeWhenReady(topic);
   const all = route.partitions.map(({ partition }) => partition);
   const partitions = chosenPartitions(topic, all, options.partition);
-  const query = { topic, partitions, from, stopAtEnd: options.exit, readCommitted };
+  const until: StartPosition | undefined = options.until ?? (options.exit ? { kind: 'end' } : undefined);
+  const query = { topic, partitions, from, until, readCommitted };
   const ranges = await rangesOf(cluster, query);
   const consumer = new Consumer(cluster, route, {
     crc32c: nodeCrc32c,

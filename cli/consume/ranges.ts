@@ -1,4 +1,4 @@
-/** Computes the offsets that `consume` reads from each partition: start offset, and end offset with `--exit`. */
+/** Computes the offsets that `consume` reads from each partition: start offset, and end offset with `--exit` or `--until`. */
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { PartitionRange } from '../../client/consumer.ts';
@@ -11,8 +11,8 @@ export interface RangeQuery {
   readonly topic: string;
   readonly partitions: readonly number[];
   readonly from: StartPosition;
-  /** Stop at the current end of the log. */
-  readonly stopAtEnd: boolean;
+  /** Undefined: the ranges have no end. Otherwise, they reach at most to the current end of the log. */
+  readonly until: StartPosition | undefined;
   readonly readCommitted: boolean;
 }
 
@@ -23,12 +23,13 @@ export interface LogEnds {
 }
 
 export async function rangesOf(cluster: Cluster, query: RangeQuery): Promise<PartitionRange[]> {
-  const { topic, partitions, from, readCommitted } = query;
+  const { topic, partitions, from, until, readCommitted } = query;
   const ask = (timestamp: number): Promise<Map<number, number>> =>
     listOffsets(cluster, { topic, partitions, timestamp, readCommitted });
   const starts = await ask(earliestTimestamp);
   const ends = await ask(latestTimestamp);
   const byTime = from.kind === 'timestamp' ? await ask(from.timestampMs) : undefined;
+  const endsByTime = until?.kind === 'timestamp' ? await ask(until.timestampMs) : undefined;
   return partitions.map((partition) => {
     const log = { partition, start: starts.get(partition) ?? 0, end: ends.get(partition) ?? 0 };
     const start = positionIn(log, from, byTime?.get(partition));
@@ -37,7 +38,9 @@ export async function rangesOf(cluster: Cluster, query: RangeQuery): Promise<Par
         `${topic}-${partition} has no offset ${start}; it has ${log.start} to ${log.end}`,
       );
     }
-    return { partition, start, end: query.stopAtEnd ? log.end : undefined };
+    if (until === undefined) return { partition, start, end: undefined };
+    const end = Math.min(positionIn(log, until, endsByTime?.get(partition)), log.end);
+    return { partition, start, end: Math.max(start, end) };
   });
 }
 

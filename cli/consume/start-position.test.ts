@@ -40,6 +40,7 @@ test('joins a start position and its value when they are two arguments', () => {
   const joined = (...argv: string[]): string[] => joinStartPosition(argv);
   assert.deepEqual(joined('consume', '--from', 'offset', '5', 't'), ['consume', '--from', 'offset:5', 't']);
   assert.deepEqual(joined('consume', '--from=newest', '5', 't'), ['consume', '--from', 'newest:5', 't']);
+  assert.deepEqual(joined('consume', '--until', 'offset', '5', 't'), ['consume', '--until', 'offset:5', 't']);
   assert.deepEqual(joined('consume', '--from', 'start', 't'), ['consume', '--from', 'start', 't']);
   assert.deepEqual(joined('consume', '--from', 'offset:5', 't'), ['consume', '--from', 'offset:5', 't']);
   assert.deepEqual(joined('consume', 't', '--from', 'offset'), ['consume', 't', '--from', 'offset']);

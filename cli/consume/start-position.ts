@@ -1,4 +1,4 @@
-/** The start position of `consume`, in the option `--from`. */
+/** The positions of `consume`, in the options `--from` and `--until`. */
 import { InvalidArgumentError } from 'commander';
 
 import { parseDurationMs } from '../commands/parsers.ts';
@@ -50,16 +50,17 @@ export function parseStartPosition(
   return word === 'offset' ? { kind: 'offset', offset: number } : { kind: 'newest', count: number };
 }
 
-/** Joins `--from offset 5` to `--from offset:5`. Otherwise, commander would parse `5` as the topic. */
+/** Joins `--from offset 5` to `--from offset:5`, and likewise `--until`. Otherwise, commander would parse `5` as the topic. */
 export function joinStartPosition(argv: readonly string[]): string[] {
   const joined: string[] = [];
   for (let at = 0; at < argv.length; at++) {
     const argument = argv[at] ?? '';
-    const word = argument === '--from' ? argv[at + 1] : /^--from=(.+)$/.exec(argument)?.[1];
-    const valueAt = argument === '--from' ? at + 2 : at + 1;
+    const [, option, attached] = /^(--from|--until)(?:=(.+))?$/.exec(argument) ?? [];
+    const word = attached ?? argv[at + 1];
+    const valueAt = attached === undefined ? at + 2 : at + 1;
     const value = argv[valueAt];
-    if (word !== undefined && value !== undefined && placesWithValue.some((place) => place === word)) {
-      joined.push('--from', `${word}:${value}`);
+    if (option !== undefined && value !== undefined && placesWithValue.some((place) => place === word)) {
+      joined.push(option, `${word}:${value}`);
       at = valueAt;
     } else {
       joined.push(argument);

@@ -6,7 +6,7 @@ import { ApiError, KafkaClientError } from '../../client/errors.ts';
 import { deleteGroup } from '../../client/groups/groups.ts';
 import type { DeleteOptions } from '../delete-options.ts';
 import { confirmed } from '../terminal/confirm.ts';
-import { CommandError } from '../terminal/failure.ts';
+import { CommandError, patternHint } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import { findAnyGroup, rejectGroupWithMembers } from './live-members.ts';
 
@@ -34,7 +34,8 @@ export async function deleteCommand(
     } catch (error) {
       if (!(error instanceof KafkaClientError || error instanceof CommandError)) throw error;
       if (ifExists && error instanceof ApiError && error.code === errorCode.GROUP_ID_NOT_FOUND) {
-        outcomes.push({ name, text: `There is no group ${printable(name)}.`, value: { deleted: false } });
+        const text = `There is no group ${printable(name)}${patternHint('group', name)}.`;
+        outcomes.push({ name, text, value: { deleted: false } });
       } else {
         failures.push({ name, error });
       }

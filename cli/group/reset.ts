@@ -14,6 +14,7 @@ import {
 } from '../../client/groups/group-offsets.ts';
 import { resetShareOffsets, shareOffsets } from '../../client/share/share-offsets.ts';
 import { timeText } from '../commands/time.ts';
+import { suggestionFor } from '../similar-names.ts';
 import { CommandError, explain, printMessage, UsageError } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
@@ -63,8 +64,18 @@ export async function resetCommand(
   const errors = options.execute ? await commit(cluster, groupId, plan, isShare) : [];
   const failed = new Set(errors.map(({ resource }) => resource));
   const done = offsets.filter(({ topic, partition }) => !failed.has(`${topic}-${partition}`));
-  process.stdout.write(await textOf(groupId, done, options));
+  const isNew = group === undefined && done.length > 0;
+  const creation = isNew ? await creationText(cluster, groupId, options.execute) : '';
+  process.stdout.write(await textOf(groupId, done, options, creation));
   if (errors.length > 0) throw new CommandError(errors.map((error) => explain(error)).join('\n'));
+}
+
+/** A mistyped name would look like a successful reset. */
+async function creationText(cluster: Cluster, groupId: string, execute: boolean): Promise<string> {
+  const fact = execute
+    ? `There was no group ${printable(groupId)}, so this reset has created it`
+    : `There is no group ${printable(groupId)}, so this reset would create it`;
+  return `${fact}${(await suggestionFor(cluster, 'group', groupId)) || '.'}\n`;
 }
 
 /** The start offsets of a share group take the place of committed offsets. */
@@ -132,6 +143,7 @@ function textOf(
   groupId: string,
   offsets: readonly PlannedOffset[],
   options: GroupResetOptions,
+  creation: string,
 ): Promise<string> {
   const { execute, to } = options;
   if (options.export) return Promise.resolve(offsetsText(offsets));
@@ -153,7 +165,7 @@ function textOf(
         ? `Reset group ${printable(groupId)}.`
         : `Would reset group ${printable(groupId)}. Add --execute to commit the offsets.`;
       const time = to?.kind === 'timestamp' ? `The time is ${timeText(to.timestampMs)} (UTC).\n` : '';
-      return `${table(['TOPIC', 'PARTITION', 'CURRENT-OFFSET', 'NEW-OFFSET'], rows)}\n${time}${last}\n`;
+      return `${table(['TOPIC', 'PARTITION', 'CURRENT-OFFSET', 'NEW-OFFSET'], rows)}\n${creation}${time}${last}\n`;
     },
   });
 }

@@ -32,7 +32,7 @@ const noRight = 'the audit log of the broker names the missing right; see `cauda
 const hints: Readonly<Record<number, string>> = {
   [errorCode.TOPIC_ALREADY_EXISTS]: 'pass --if-not-exists to accept that',
   [errorCode.INVALID_TOPIC_EXCEPTION]:
-    'a name has 1 to 249 characters: letters a-z and A-Z, digits, dot, _ and -',
+    'a name has 1 to 249 characters: letters a-z and A-Z, digits, dot, _ and -; it is no pattern',
   [errorCode.INVALID_REPLICATION_FACTOR]: '`caudal cluster info` shows how many brokers there are',
   [errorCode.MESSAGE_TOO_LARGE]: 'increase max.message.bytes of the topic, or send smaller records',
   [errorCode.RECORD_LIST_TOO_LARGE]: 'increase segment.bytes of the topic, or send smaller records',
@@ -65,16 +65,25 @@ function unitHint(detail = ''): string | undefined {
   return unit === undefined || /value -?\d+ for/.test(detail) ? undefined : `give ${unitExamples[unit]}`;
 }
 
+/** Returns advice to append if a name that was not found looks like a pattern. */
+export function patternHint(kind: 'topic' | 'group', name: string): string {
+  if (!/[*?]/.test(name)) return '';
+  const instead =
+    kind === 'topic' ? 'give each name' : 'give each name; only `caudal group delete` has --prefix';
+  return `; this command takes no pattern, so ${instead}`;
+}
+
 function explainApi(error: ApiError): string {
   const { code, resource, detail } = error;
   // GROUP_ID_NOT_FOUND with such a message means that the group exists, but has another type.
   const isOtherType = detail !== undefined && /\bis not\b/.test(detail);
   if (code === errorCode.GROUP_ID_NOT_FOUND && !isOtherType)
-    return `there is no ${resource}; see \`caudal group list\``;
+    return `there is no ${resource}; see \`caudal group list\`${patternHint('group', resource)}`;
   if (error instanceof PartitionError && deletedCodes.has(code))
     return `partition ${resource} no longer exists; see \`caudal topic list\``;
   if (code === errorCode.UNKNOWN_TOPIC_OR_PARTITION && !resource.includes(' ')) {
-    return `there is no topic ${resource}; see \`caudal topic list\`, or \`caudal topic create ${resource}\``;
+    const step = patternHint('topic', resource) || `, or \`caudal topic create ${resource}\``;
+    return `there is no topic ${resource}; see \`caudal topic list\`${step}`;
   }
   const what = detail === undefined ? errorName(code) : `${detail.replace(/\.$/, '')} (${errorName(code)})`;
   const hint = hints[code] ?? unitHint(detail);

@@ -5,7 +5,7 @@ import type { Cluster } from '../../client/cluster.ts';
 import { describeTopics } from '../../client/admin/topics.ts';
 import type { DeleteOptions } from '../delete-options.ts';
 import { canAsk, confirmed } from '../terminal/confirm.ts';
-import { CommandError } from '../terminal/failure.ts';
+import { CommandError, patternHint } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import { undeleteMs } from '../../client/admin/deleted-topics.ts';
 import { durationText } from '../cluster/status-text.ts';
@@ -46,7 +46,8 @@ export async function deleteCommand(
       const text = dryRun ? `Would delete topic ${name}.` : `Deleted topic ${name}.${hintFor(name)}`;
       outcomes.push({ name, text, value: { deleted: !dryRun } });
     } else if (ifExists && error.code === errorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-      outcomes.push({ name, text: `There is no topic ${name}.`, value: { deleted: false } });
+      const text = `There is no topic ${name}${patternHint('topic', name)}.`;
+      outcomes.push({ name, text, value: { deleted: false } });
     } else {
       failures.push({ name, error });
     }

@@ -8,6 +8,7 @@ import {
   undeleteTopic,
 } from '../../client/admin/deleted-topics.ts';
 import { isFinalized } from '../../client/admin/features.ts';
+import { describeTopics } from '../../client/admin/topics.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
 import { timeText } from '../commands/time.ts';
@@ -61,11 +62,19 @@ export async function listDeletedCommand(
   if (topics.length === 0 && (await undeleteMs(cluster)) === 0) printMessage(keepsNoTopics);
 }
 
-async function chosenTopic(cluster: Cluster, name: string, { id }: Choice): Promise<DeletedTopic> {
+/** `adviceIfLive` replaces the reason if only a live topic has the name. */
+async function chosenTopic(
+  cluster: Cluster,
+  name: string,
+  { id }: Choice,
+  adviceIfLive?: string,
+): Promise<DeletedTopic> {
   const named = (await listDeletedTopics(cluster)).filter((topic) => topic.name === name);
   const [topic, ...others] = named.filter(({ topicId }) => id === undefined || topicId === id);
   if (topic !== undefined && others.length === 0) return topic;
   if (named.length === 0) {
+    if (adviceIfLive !== undefined && (await describeTopics(cluster, [name]))[0]?.topic !== undefined)
+      throw new CommandError(`There is no deleted topic ${name}. ${adviceIfLive}`);
     const reason =
       (await undeleteMs(cluster)) === 0 ? keepsNoTopics : 'Its time may be over, or a disk was full.';
     throw new CommandError(`There is no deleted topic ${name}. ${reason}`);
@@ -110,7 +119,8 @@ const staysInBucket = [
 ].join(' ');
 
 export async function purgeCommand(cluster: Cluster, name: string, options: PurgeOptions): Promise<void> {
-  const { topicId, bytes } = await chosenTopic(cluster, name, options);
+  const toEmpty = `To empty the topic, use 'caudal topic delete-records ${name} --before end'.`;
+  const { topicId, bytes } = await chosenTopic(cluster, name, options, toEmpty);
   if (!options.yes && !(await confirmed(`Remove the deleted topic ${name} (${bytesText(bytes)}) for good?`)))
     throw new CommandError('nothing was purged');
   await purgeTopic(cluster, topicId);

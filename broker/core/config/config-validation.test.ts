@@ -153,6 +153,19 @@ test('the error for a rejected password does not contain its value', () => {
   );
 });
 
+test('a name with another unit, or that of a broker, gets the setting that it means', () => {
+  for (const [name, meant] of [
+    ['retention.hours', 'retention.ms'],
+    ['retention.days', 'retention.ms'],
+    ['retention.gb', 'retention.bytes'],
+    ['segment.minutes', 'segment.ms'],
+    ['log.retention.hours', 'retention.ms'],
+    ['message.max.bytes', 'max.message.bytes'],
+  ] as const)
+    assert.equal(topicConfigProblem(name, '1'), `Unknown topic config name: ${name}. Did you mean ${meant}?`);
+  assert.match(brokerConfigProblem('log.retention.days', '1') ?? '', /Did you mean log\.retention\.ms\?$/);
+});
+
 test('the error for an unknown name suggests the most similar valid name', () => {
   assert.equal(
     topicConfigProblem('retention.msec', '1'),

@@ -18,22 +18,28 @@ import { effectiveBrokerConfig, effectiveTopicConfig, ownGroupConfigs } from './
 import { type BoundedField, groupBounds } from './group-bounds.ts';
 import { advertisedProblem, parseListeners } from './listener-config.ts';
 import { nearestName } from '../../../common/base/text/nearest-name.ts';
+import { inBaseUnit } from '../../../common/base/text/typed-amounts.ts';
 import { schemaValidationProblem } from './schema-validation.ts';
 import { tieringProblem } from './tiering-validation.ts';
 
-/** Returns the most similar name of a topic configuration. */
-const nearestTopicConfigName = (name: string): string | undefined => nearestName(name, topicConfigs.keys());
+/** Returns the most similar name of a topic configuration. For a broker configuration, it is the one whose default that sets. */
+const nearestTopicConfigName = (name: string): string | undefined =>
+  topicConfigs.values().find(({ synonyms }) => synonyms.some((one) => one.name === name))?.name ??
+  nearestName(name, topicConfigs.keys());
 /** Returns the most similar name of a broker configuration. For a topic configuration, it is the one that sets its default. */
 export const nearestBrokerConfigName = (name: string): string | undefined =>
   topicConfigs.get(name)?.synonyms[0]?.name ?? nearestName(name, brokerConfigs.keys());
 
 function unknownName(kind: 'topic' | 'group' | 'broker', name: string): string {
   const message = `Unknown ${kind} config name: ${name}`;
-  const nearest = {
+  const nearestTo = {
     topic: nearestTopicConfigName,
     group: (text: string) => nearestName(text, groupConfigs.keys()),
     broker: nearestBrokerConfigName,
-  }[kind](name);
+  }[kind];
+  // By its letters, retention.hours is nearer to retention.bytes than to retention.ms.
+  const converted = inBaseUnit(name)?.name;
+  const nearest = converted !== undefined && nearestTo(converted) === converted ? converted : nearestTo(name);
   return nearest === undefined ? message : `${message}. Did you mean ${nearest}?`;
 }
 

@@ -56,3 +56,19 @@ export function plainSettingValue(name: string, text: string): string {
   const whole = amount === 0 ? 0 : Math.max(1, Math.round(amount));
   return Number.isSafeInteger(whole) ? String(whole) : text;
 }
+
+const unitsInNames = new Map([
+  ['days', { base: 'ms', unit: 'd' }],
+  ['hours', { base: 'ms', unit: 'h' }],
+  ['minutes', { base: 'ms', unit: 'min' }],
+  ['seconds', { base: 'ms', unit: 's' }],
+  ['mb', { base: 'bytes', unit: 'MB' }],
+  ['gb', { base: 'bytes', unit: 'GB' }],
+]);
+
+/** For a name such as retention.hours, returns retention.ms and the unit h. Undefined if the name ends in no such unit. */
+export function inBaseUnit(name: string): { readonly name: string; readonly unit: string } | undefined {
+  const at = name.lastIndexOf('.') + 1;
+  const found = unitsInNames.get(name.slice(at));
+  return found && { name: name.slice(0, at) + found.base, unit: found.unit };
+}

@@ -127,6 +127,7 @@ test('reset creates a group, prints the plan without --execute, and supports all
       'places          0  -                        0',
       'places          1  -                        0',
       '',
+      'There is no group keeper, so this reset would create it.',
       'Would reset group keeper. Add --execute to commit the offsets.\n',
     ].join('\n'),
   );

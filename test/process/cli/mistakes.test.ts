@@ -73,6 +73,43 @@ test('a mistyped name gets the similar one, and no advice to create it', async (
   await fails('topic describe unrelated', 1, /caudal topic create unrelated/);
 });
 
+test('a setting in another unit gets our name and the converted value', async () => {
+  await fails('topic alter orders -c retention.hours=24', 1, /Did you mean retention\.ms=24h\?/);
+  await fails('topic create aged -c log.retention.hours=-1', 1, /Did you mean retention\.ms=-1\?/);
+  await fails('topic create aged -c retention.gb=5', 1, /Did you mean retention\.bytes=5GB\?/);
+  await fails('broker alter default -c log.retention.days=7', 1, /Did you mean log\.retention\.ms=7d\?/);
+});
+
+test('a pattern is named as the mistake, and gets no advice to create it', async () => {
+  await fails(
+    'topic delete order* --yes',
+    1,
+    /no topic order\*; see `caudal topic list`; [^;]+ no pattern[^;]+$/,
+  );
+  await fails('topic describe order*', 1, /no pattern/);
+  await fails('group delete bill* --yes', 1, /takes no pattern.*--prefix/);
+  assert.match(await output('topic delete order* --yes --if-exists'), /takes no pattern/);
+});
+
+test('a queue has no end position', async () => {
+  await fails('consume orders --share-group q --until end', 2, /does not work with --until/);
+});
+
+test('purge of a live topic names the command that empties it', async () => {
+  await fails('topic purge orders', 1, /caudal topic delete-records orders --before end/);
+  await fails('topic purge unrelated', 1, /no deleted topic unrelated\. The cluster does not keep/);
+});
+
+test('a reset says that it creates its group, and names the similar one', async () => {
+  const reset = (group: string): string => `group reset ${group} --topic orders --to start`;
+  assert.match(
+    await output(reset('billin')),
+    /no group billin, .* would create it\. Did you mean billing\?\n/,
+  );
+  assert.match(await output(`${reset('nope')} --execute`), /There was no group nope, .* has created it\.\n/);
+  assert.doesNotMatch(await output(`${reset('nope')} --execute`), /create/);
+});
+
 test('an unknown unit gets the known ones', async () => {
   await fails('topic alter orders -c retention.ms=7days', 1, /give a duration such as 30s, 12h or 7d/);
   await fails('topic create sized -c retention.bytes=1G', 1, /give a size such as/);

@@ -96,7 +96,7 @@ test('a file from Windows gives the same records as a clean one, unless --raw is
   );
 });
 
-test('consumes from each kind of start position', async () => {
+test('consumes from and until each kind of position', async () => {
   const topic = await newTopic();
   await done(['produce', topic], { input: '0\n1\n2\n' });
   // A timestamp after all records so far, and not after any later record.
@@ -114,6 +114,15 @@ test('consumes from each kind of start position', async () => {
   assert.equal(await from(`timestamp:${middle}`), '34');
   assert.equal(await from('timestamp', '-1h'), '01234');
   assert.equal(await from('timestamp:2100-01-01'), '');
+  const until = async (line: string): Promise<string> =>
+    (await done(['consume', '--until', ...line.split(' '), topic])).replaceAll('\n', '');
+  assert.equal(await until('offset 2'), '01');
+  assert.equal(await until('offset:4 --from offset:1'), '123');
+  assert.equal(await until('offset:1 --from offset:3'), '');
+  assert.equal(await until('offset:99'), '01234');
+  assert.equal(await until('newest:1'), '0123');
+  assert.equal(await until(`timestamp:${middle}`), '012');
+  assert.equal(await until('timestamp:2100-01-01 --from newest:2'), '34');
   const beyond = await caudal(['consume', '--from', 'offset:6', topic, '-e']);
   assert.equal(beyond.code, 1);
   assert.match(beyond.stderr, /^caudal: \S+ has no offset 6; it has 0 to 5\n$/);
