@@ -9,6 +9,13 @@ export const groupParamsSchema: Schema<{ group: string }> = schema(
   Type.Object({ group: Type.String({ description: 'The group id.' }) }),
 );
 
+export const groupTopicParamsSchema: Schema<{ group: string; topic: string }> = schema(
+  Type.Object({
+    group: Type.String({ description: 'The group id.' }),
+    topic: Type.String({ description: 'The name of a topic.' }),
+  }),
+);
+
 interface Lagging {
   readonly lag?: string | undefined;
   readonly lagMs?: number | undefined;

@@ -185,6 +185,7 @@ export interface ApiRoutes {
   'DELETE /groups/:group': { response: void };
   'GET /groups/:group/reset-preview': { query: ResetQuery; response: ResetPreview };
   'PATCH /groups/:group/offsets': { body: OffsetsChange; response: ChangedOffsets };
+  'DELETE /groups/:group/offsets/:topic': { response: void };
   'GET /groups/:group/settings': { response: QueueSettingList };
   'PATCH /groups/:group/settings': { body: QueueSettingsChange; response: void };
   'GET /groups/:group/dead-letters': { query: DeadLetterQuery; response: DeadLetterList };

@@ -2,7 +2,12 @@
 import { ApiError } from '../../../client/errors.ts';
 import { deleteGroup } from '../../../client/groups/groups.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import { groupDetailSchema, groupListSchema, groupParamsSchema } from '../../api/groups.ts';
+import {
+  groupDetailSchema,
+  groupListSchema,
+  groupParamsSchema,
+  groupTopicParamsSchema,
+} from '../../api/groups.ts';
 import {
   changedOffsetsSchema,
   offsetsChangeSchema,
@@ -12,6 +17,7 @@ import {
 import { HttpError } from '../http/errors.ts';
 import type { Routes } from '../http/routes.ts';
 import { samplerOf } from '../sampler/sampler.ts';
+import { deleteTopicOffsets } from './delete-offsets.ts';
 import { groupDetail, summaryOf } from './detail.ts';
 import { PodNames } from './pod-names.ts';
 import { changeOffsets, previewReset } from './reset.ts';
@@ -53,10 +59,10 @@ export function groupRoutes(routes: Routes): void {
       await samplerOf(identity).fresh();
     },
   });
-  resetRoutes(routes);
+  offsetRoutes(routes);
 }
 
-function resetRoutes(routes: Routes): void {
+function offsetRoutes(routes: Routes): void {
   routes.json('GET /groups/:group/reset-preview', {
     operationId: 'previewGroupReset',
     summary: 'Find the offsets for a reset, and change nothing',
@@ -77,6 +83,17 @@ function resetRoutes(routes: Routes): void {
       const changed = await changeOffsets(cluster, params.group, body);
       await samplerOf(identity).fresh();
       return changed;
+    },
+  });
+  routes.json('DELETE /groups/:group/offsets/:topic', {
+    operationId: 'deleteGroupOffsets',
+    summary: 'Delete the offsets of a group in one topic',
+    description: 'A group whose members subscribe to the topic gets 409.',
+    writes: true,
+    params: groupTopicParamsSchema,
+    async handle({ params, cluster, identity }) {
+      await deleteTopicOffsets(cluster, params.group, params.topic);
+      await samplerOf(identity).fresh();
     },
   });
 }

@@ -48,6 +48,7 @@ const rightsOfRoutes: Readonly<Record<string, NeededRights>> = {
   'DELETE /groups/:group': on('group', 'Delete'),
   'GET /groups/:group/reset-preview': { ...on('group', 'Describe'), ...on('topic', 'Describe') },
   'PATCH /groups/:group/offsets': { ...on('group', 'Read'), ...on('topic', 'Read') },
+  'DELETE /groups/:group/offsets/:topic': { ...on('group', 'Delete'), ...on('topic', 'Read') },
   'GET /groups/:group/settings': on('group', 'DescribeConfigs'),
   'PATCH /groups/:group/settings': on('group', 'AlterConfigs'),
   'GET /groups/:group/dead-letters': { ...on('group', 'DescribeConfigs'), ...on('topic', 'Read') },

@@ -18,6 +18,7 @@ const paths = {
   check: 'M5 13l4 4L19 7',
   copy: 'M9 9h11v11H9zM5 15H4V4h11v1',
   trash: 'M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13',
+  cut: 'M3 6a3 3 0 1 0 6 0a3 3 0 1 0-6 0M3 18a3 3 0 1 0 6 0a3 3 0 1 0-6 0M8.2 8.2 20 20M8.2 15.8 20 4',
   edit: 'M4 20l1-5L16 4l4 4L9 19zM14 6l4 4',
   download: 'M12 4v11M7 11l5 5 5-5M5 20h14',
   send: 'M21 3 3 10l7 4 4 7zM10 14 21 3',
@@ -47,7 +48,7 @@ const paths = {
 export type IconName = keyof typeof paths;
 
 export const Icon = ({ name }: { name: IconName }): JSX.Element => (
-  <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
+  <svg class="icon" data-icon={name} viewBox="0 0 24 24" aria-hidden="true">
     <path d={paths[name]} />
   </svg>
 );

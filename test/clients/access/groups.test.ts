@@ -246,7 +246,7 @@ test('the console shows the own groups, checks a team and a user with groups, an
   await page.getByRole('button', { name: 'Add', exact: true }).click();
   const row = page.getByRole('row', { name: `Group:${markup} Allow Write Topic prices` });
   await row.getByRole('button').click();
-  await page.getByRole('button', { name: 'Delete rule' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Delete rule' }).click();
   await row.waitFor({ state: 'detached' });
   await page.getByRole('button', { name: 'Undo' }).click();
   await row.waitFor();

@@ -89,6 +89,6 @@ test('the dialog for deletion does not name the console as a producer to stop', 
   context.after(() => asConsole.close());
   await append(asConsole, 'orders', [[Date.now()]]);
   const page = await open(context, 'topics/orders/groups');
-  await page.getByRole('button', { name: 'Delete', exact: true }).click();
+  await page.getByRole('button', { name: 'Delete topic' }).click();
   assert.match(await page.getByText('still connected').innerText(), /^1 producer /);
 });

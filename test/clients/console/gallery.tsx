@@ -61,7 +61,7 @@ function Gallery({ params }: PageProps): JSX.Element {
   const actions = (
     <>
       <Button icon="trash" writes onClick={() => setAsking(true)}>
-        Delete
+        Delete topic
       </Button>
       <Button kind="primary" icon="plus">
         Create topic

@@ -71,11 +71,11 @@ test('ids with markup, slashes and spaces stay text, and a group is deleted only
     await see(page, text);
   assert.equal(await page.locator('h1').innerText(), groupId);
   assert.equal(await page.locator('main img, main b').count(), 0);
-  await page.getByRole('button', { name: 'Delete' }).click();
+  await page.getByRole('button', { name: 'Delete group' }).click();
   await see(page, 'Stop its consumers first.');
   await member.leave();
   await page.getByLabel('Type the name to confirm').fill(groupId.slice(1));
-  assert.ok(await page.getByRole('button', { name: 'Delete group' }).isDisabled());
+  assert.ok(await page.getByRole('dialog').getByRole('button', { name: 'Delete group' }).isDisabled());
   await page.getByLabel('Type the name to confirm').fill(groupId);
   await submit(page, 'Delete group');
   assert.ok((await listGroups(client)).every((group) => group.groupId !== groupId));
@@ -118,6 +118,30 @@ test('an address opens the preview of a reset to a time, which moves a running c
   await submit(page, 'Reset 2 partitions');
   assert.deepEqual(await offsetsOf(client, 'billing'), [8, 3, 8, 3]);
   assert.equal(await side.heartbeat(memberId, generationId), 'UNKNOWN_MEMBER_ID');
+});
+
+test('the offsets of one topic are deleted with its name typed, unless a member subscribes to it', async (context) => {
+  await commit(client, 'moved on', 'orders', [1, 2]);
+  await commit(client, 'moved on', 'refunds', [3, 4]);
+  const member = new GroupMembership(client, 'moved on', 'm');
+  await member.heartbeat(['orders']);
+  const page = await open(context, 'groups/moved%20on');
+  await page.getByRole('button', { name: 'Delete offsets' }).click();
+  const dialog = page.getByRole('dialog');
+  const confirm = dialog.getByRole('button', { name: 'Delete offsets' });
+  await dialog.getByLabel('Topic').selectOption('orders');
+  await page.getByLabel('Type the name to confirm').fill('orders');
+  await confirm.click();
+  await see(page, 'Members of the group subscribe to orders.');
+  await assertAccessible(page, 'delete-offsets');
+  await dialog.getByLabel('Topic').selectOption('refunds');
+  assert.ok(await confirm.isDisabled());
+  await page.getByLabel('Type the name to confirm').fill('refunds');
+  await submit(page, 'Delete offsets');
+  assert.deepEqual(await offsetsOf(client, 'moved on'), [1, 2]);
+  await page.getByRole('link', { name: 'refunds' }).first().waitFor({ state: 'detached' });
+  assert.equal((await running.fetch('/groups/moved%20on/offsets/refunds', { method: 'DELETE' })).status, 404);
+  await member.leave();
 });
 
 test('a reset takes a duration before now', async (context) => {

@@ -101,7 +101,7 @@ test('the page names a broker that is down, and downloads, writes again and dest
     (await api.fetch('/topics/orders/kept-records/destroy', { method: 'POST', body: stale })).status,
     409,
   );
-  await button(page, 'Destroy').click();
+  await button(page, 'Destroy kept records').click();
   await page.getByLabel('Type the name').fill('orders');
   await button(page, 'Destroy records').click();
   await page.getByText('No kept records were found').waitFor();

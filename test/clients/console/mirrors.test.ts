@@ -165,10 +165,10 @@ test('the pages of a mirrored topic name its mirror, and leave out what the brok
   const page = await open(context, 'topics/orders/records');
   await see(page, /The mirror old copies this topic.*Clients cannot write/);
   await see(page, 'value-4');
-  assert.equal(await button(page, 'Produce').or(button(page, 'Delete')).count(), 0);
+  assert.equal(await button(page, 'Produce').or(button(page, 'Delete topic')).count(), 0);
   await page.getByRole('link', { name: 'Partitions' }).click();
   await page.getByRole('table', { name: 'Partitions' }).waitFor();
-  assert.equal(await button(page, 'Grow or fold').count(), 0);
+  assert.equal(await button(page, 'Change partitions').count(), 0);
   await page.getByRole('link', { name: 'Settings' }).click();
   await see(rowOf(page, 'Settings', 'cleanup.policy'), 'mirrored');
   for (const local of ['min.insync.replicas', 'segment.ms']) await button(page, `Edit ${local}`).waitFor();
@@ -260,7 +260,7 @@ test('chosen topics are paused, resumed and promoted, each after its plan', asyn
     assert.match(api.err.join('\n'), /^(?=.*admin).*promoteMirror/m);
   });
   await rowOf(page, 'Topics', 'orders').getByRole('link').click();
-  await button(page, 'Delete').waitFor();
+  await button(page, 'Delete topic').waitFor();
 });
 
 test('thousands of topics can be searched and selected, and a message of the source cluster stays text', async (context) => {

@@ -212,12 +212,12 @@ test('a page says before the work which rights are missing, and says that a sess
   await refused('Produce', 'Write');
   await refused('Delete records', 'Delete');
   await page.goto(`${api.url}topics/shop-orders/records?record=0:0&resend=true`);
-  await refused('Delete', 'Delete');
+  await refused('Delete topic', 'Delete');
   assert.ok(await page.getByRole('button', { name: 'Produce' }).isEnabled());
   await page.getByLabel('To topic').fill('shop-read');
   await page.getByRole('dialog').getByText('You lack the right Write').waitFor();
   await page.goto(`${api.url}groups/shop`);
-  await refused('Delete', 'Delete');
+  await refused('Delete group', 'Delete');
   const ofCluster = '/access/own-rights?resourceType=Cluster&resourceName=kafka-cluster';
   assert.deepEqual(await api.json(ofCluster, as('auditor')), { denied: ['Alter', 'AlterConfigs'] });
   // The brokers report nothing to somebody without Describe on the cluster.
@@ -367,7 +367,7 @@ test('the check names the deciding rule, and follows rules that are added and de
   const checked = page.url();
 
   await page.getByRole('link', { name: 'Rules' }).click();
-  await page.getByRole('button', { name: 'Delete: deny User:*' }).click();
+  await page.getByRole('button', { name: 'Delete rule: deny User:*' }).click();
   await submit(page, 'Delete rule');
   await page.getByRole('button', { name: 'Add rules' }).click();
   await page.getByLabel('User or principal').fill('<b>bob</b>');
@@ -410,7 +410,7 @@ test('a user is created, gets a new password for both mechanisms, and is deleted
     [true, true, false],
   );
   await assertAccessible(page, 'access-users');
-  await page.getByRole('button', { name: `Delete ${name}` }).click();
+  await page.getByRole('button', { name: `Delete user ${name}` }).click();
   await page.getByLabel('Type the name to confirm').fill(name);
   await submit(page, 'Delete user');
   await page.getByRole('link', { name }).waitFor({ state: 'detached' });

@@ -131,15 +131,15 @@ test('the components are accessible, names stay text, and a table keeps its stat
 
 test('a confirmation needs the name and works by keyboard; a stopped cluster is reported; an ended session asks again', async (context) => {
   const page = await openGallery(context);
-  await page.getByRole('button', { name: 'Delete' }).press('Enter');
+  await page.getByRole('button', { name: 'Delete topic' }).press('Enter');
   await page.getByRole('dialog').waitFor();
   await page.keyboard.type('order');
-  assert.ok(await page.getByRole('button', { name: 'Delete topic' }).isDisabled());
+  assert.ok(await page.getByRole('dialog').getByRole('button', { name: 'Delete topic' }).isDisabled());
   await assertAccessible(page, 'dialog');
   await page.keyboard.type('s\n');
   await page.getByText('Deleted orders').waitFor();
   await page.getByRole('dialog').waitFor({ state: 'detached' });
-  assert.equal(await page.evaluate('document.activeElement.textContent'), 'Delete');
+  assert.equal(await page.evaluate('document.activeElement.textContent'), 'Delete topic');
   await secured.broker.kill();
   await page.clock.install();
   await page.reload();

@@ -73,7 +73,7 @@ test('a topic is created, found, changed, grown and folded', async (t) => {
 
   await tab(page, 'Partitions').click();
   const change = async (count: number, plan: string, label: string): Promise<void> => {
-    await button(page, 'Grow or fold').click();
+    await button(page, 'Change partitions').click();
     assert.ok(await button(page, 'Change').isDisabled());
     await page.getByLabel('Number of partitions').fill(String(count));
     await page.getByRole('dialog').getByText(plan).waitFor();
@@ -155,10 +155,26 @@ test('a topic that Kubernetes owns shows its resource and the YAML of a change',
   await page.getByRole('row', { name: /Changed .* 2000/ }).waitFor();
 });
 
+test('the buttons that delete the topic and its records differ in text and icon', async (t) => {
+  await topicWith(client, 'two-buttons', [[at(0)]]);
+  const page = await open(t, 'topics/two-buttons/records');
+  await button(page, 'Delete records').waitFor();
+  const buttons = await page.getByRole('button', { name: /^Delete/ }).all();
+  const looks = buttons.map(async (one) => [
+    await one.innerText(),
+    await one.locator('svg').getAttribute('data-icon'),
+  ]);
+  assert.deepEqual(await Promise.all(looks), [
+    ['Delete topic', 'trash'],
+    ['Delete records', 'cut'],
+  ]);
+  await assertAccessible(page, 'two-buttons');
+});
+
 test('a deletion needs the name and says whether it is final; a deleted topic comes back under a new name', async (t) => {
   await topicWith(client, 'oops', [[at(0), at(1)]]);
   const page = await open(t, 'topics/oops/groups');
-  await button(page, 'Delete').click();
+  await button(page, 'Delete topic').click();
   await page.getByText(/This cannot be undone\..*caudal\.topic\.undelete\.ms/).waitFor();
   await button(page, 'Cancel').click();
   await alterConfigs(
@@ -170,11 +186,11 @@ test('a deletion needs the name and says whether it is final; a deleted topic co
     () => running.json<KeptTopics>('/deleted-topics'),
     ({ undeleteMs }) => undeleteMs > 0,
   );
-  await button(page, 'Delete').click();
-  await page.getByText('You can undelete it for 1 h').waitFor();
-  assert.ok(await button(page, 'Delete topic').isDisabled());
-  await page.getByLabel('Type the name').fill('oops');
   await button(page, 'Delete topic').click();
+  await page.getByText('You can undelete it for 1 h').waitFor();
+  assert.ok(await button(page.getByRole('dialog'), 'Delete topic').isDisabled());
+  await page.getByLabel('Type the name').fill('oops');
+  await button(page.getByRole('dialog'), 'Delete topic').click();
   await page.getByRole('link', { name: 'Deleted topics' }).click();
 
   await running.json('/topics', { method: 'POST', body: { name: 'oops' } });
@@ -194,21 +210,21 @@ test('a deletion needs the name and says whether it is final; a deleted topic co
 
   await running.json('/topics/oops', { method: 'DELETE' });
   await page.goto(`${running.url}deleted-topics`);
-  await button(page, 'Purge').click();
-  await page.getByLabel('Type the name').fill('oops');
   await button(page, 'Purge topic').click();
+  await page.getByLabel('Type the name').fill('oops');
+  await button(page.getByRole('dialog'), 'Purge topic').click();
   await page.getByText('No deleted topics').waitFor();
 });
 
 test('Undo brings a deleted topic back with its records, under another name if a producer has created it again', async (t) => {
   await topicWith(client, 'undone', [[at(0), at(1)]]);
   const page = await open(t, 'topics/undone/groups');
-  await button(page, 'Delete').click();
+  await button(page, 'Delete topic').click();
   await page.getByText('You can undelete it for 1 h').waitFor();
   await page.getByText('1 producer of this topic is still connected').waitFor();
   await assertAccessible(page, 'topic-delete');
   await page.getByLabel('Type the name').fill('undone');
-  await button(page, 'Delete topic').click();
+  await button(page.getByRole('dialog'), 'Delete topic').click();
   await button(page, 'Undo').waitFor();
   await running.json('/topics', { method: 'POST', body: { name: 'undone' } });
   await button(page, 'Undo').click();
@@ -217,10 +233,10 @@ test('Undo brings a deleted topic back with its records, under another name if a
   await button(page.getByRole('dialog'), 'Undelete').click();
   await page.getByText('The topic undone-undeleted is back.').waitFor();
   await page.getByText(' · 2 offsets · ').waitFor();
-  await button(page, 'Delete').click();
+  await button(page, 'Delete topic').click();
   await page.getByText('You can undelete it for 1 h').waitFor();
   await page.getByLabel('Type the name').fill('undone-undeleted');
-  await button(page, 'Delete topic').click();
+  await button(page.getByRole('dialog'), 'Delete topic').click();
   await button(page, 'Undo').click();
   await page.waitForURL(/topics\/undone-undeleted/);
   await page.getByText(' · 2 offsets · ').waitFor();

@@ -63,8 +63,8 @@ const findViolations = ({ name }: View): string =>
   violations.flatMap(({ id, nodes }) => nodes.map((node) => id + ': ' + node.html + ' ' + node.failureSummary)))`;
 
 /**
- * Checks the page in both themes and at 400 px: axe finds nothing, and the page does not scroll sideways. If CAUDAL_SCREENSHOTS names
- * a folder, it gets a picture of each view.
+ * Checks the page in both themes and at 400 px: axe finds nothing, and the page does not scroll sideways. Each button with a trash can
+ * says what it destroys. If CAUDAL_SCREENSHOTS names a folder, it gets a picture of each view.
  */
 export async function assertAccessible(page: Page, name: string): Promise<void> {
   if (await page.evaluate('typeof axe === "undefined"'))
@@ -85,5 +85,7 @@ export async function assertAccessible(page: Page, name: string): Promise<void> 
     faults.push(...found.map((fault) => `${name}, ${view.name}: ${fault}`));
   }
   await page.setViewportSize(desktop);
+  for (const text of await page.locator('button:has([data-icon=trash])').allTextContents())
+    if (!/\w \w/.test(text)) faults.push(`${name}: the button "${text}" does not say what it destroys`);
   assert.deepEqual(faults, []);
 }

@@ -153,17 +153,19 @@ export default function Rules(): JSX.Element {
   };
   const remove: Column<AccessRule> = {
     id: 'delete',
-    title: 'Delete',
+    title: 'Actions',
     numeric: true,
     cell: (rule) => (
       <Button
         kind="quiet"
         icon="trash"
-        label={`Delete: ${ruleText(rule)}`}
+        label={`Delete rule: ${ruleText(rule)}`}
         writes
         needs="Alter"
         onClick={() => setDialog(rule)}
-      />
+      >
+        Delete rule
+      </Button>
     ),
   };
   const add = (

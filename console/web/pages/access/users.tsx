@@ -100,11 +100,13 @@ const columnsOf = (open: (dialog: UserDialog) => void): Column<UserSummary>[] =>
         <Button
           kind="quiet"
           icon="trash"
-          label={`Delete ${user}`}
+          label={`Delete user ${user}`}
           writes
           needs="Alter"
           onClick={() => open({ kind: 'delete', user })}
-        />
+        >
+          Delete user
+        </Button>
       </>
     ),
   },

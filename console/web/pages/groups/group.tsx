@@ -17,6 +17,7 @@ import { Loaded, Notice } from '../../ui/states.tsx';
 import { toast } from '../../ui/toasts.tsx';
 import { RightsOn } from '../../ui/rights.tsx';
 import { Queue } from '../queues/queue.tsx';
+import { DeleteOffsetsDialog } from './delete-offsets.tsx';
 import { Diagnosis, UncommittedNotice } from './diagnosis.tsx';
 import { expiryText, groupName, GroupState, lagTone } from './marks.tsx';
 import { OwnerNotice } from './owner.tsx';
@@ -147,6 +148,7 @@ export default function Group({ params }: PageProps): JSX.Element {
   const poll = usePoll('GET /groups/:group', { params: { group: groupId } });
   const isResetting = useLocation().query.has('reset');
   const [isDeleting, setDeleting] = useState(false);
+  const [isDeletingOffsets, setDeletingOffsets] = useState(false);
   const { data } = poll;
   return (
     <RightsOn type="Group" name={groupId}>
@@ -170,8 +172,13 @@ export default function Group({ params }: PageProps): JSX.Element {
               <Button icon="undo" onClick={() => setQuery({ reset: 'earliest' }, { push: true })}>
                 Reset offsets
               </Button>
+              {data.type !== 'share' && data.topics.length > 0 && (
+                <Button icon="cut" writes needs="Delete" onClick={() => setDeletingOffsets(true)}>
+                  Delete offsets
+                </Button>
+              )}
               <Button icon="trash" writes needs="Delete" onClick={() => setDeleting(true)}>
-                Delete
+                Delete group
               </Button>
             </>
           )
@@ -192,6 +199,13 @@ export default function Group({ params }: PageProps): JSX.Element {
             <UncommittedNotice group={group} />
             {group.type === 'share' ? <Queue group={group} /> : <Progress group={group} />}
             {isResetting && <ResetDialog group={group} onDone={poll.refresh} />}
+            {isDeletingOffsets && (
+              <DeleteOffsetsDialog
+                group={group}
+                onClose={() => setDeletingOffsets(false)}
+                onDone={poll.refresh}
+              />
+            )}
             {isDeleting && <DeleteDialog group={group} onClose={() => setDeleting(false)} />}
           </>
         )}

@@ -84,7 +84,7 @@ const TopicCard = (props: {
               needs="Delete"
               onClick={() => open({ Form: KeptDestroyDialog, topic })}
             >
-              Destroy
+              Destroy kept records
             </Button>
           </span>
         </RightsOn>

@@ -41,13 +41,9 @@ function Records({ topic, partitions, mayProduce, mayDelete }: RecordsTabProps):
         <Button icon="refresh" label="Read again" onClick={refresh} />
         <Button icon="download" label="Download records" onClick={() => setQuery({ download: true })} />
         {mayDelete && (
-          <Button
-            icon="trash"
-            label="Delete records"
-            writes
-            needs="Delete"
-            onClick={() => setQuery({ 'delete-records': true })}
-          />
+          <Button icon="cut" writes needs="Delete" onClick={() => setQuery({ 'delete-records': true })}>
+            Delete records
+          </Button>
         )}
         {mayProduce && (
           <Button kind="primary" icon="plus" writes needs="Write" onClick={() => setQuery({ produce: true })}>

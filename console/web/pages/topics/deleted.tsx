@@ -106,13 +106,9 @@ const columnsOf = (open: (dialog: OpenDialog) => void): Column<KeptTopic>[] => [
         <Button icon="undo" writes onClick={() => open({ Form: UndeleteDialog, topic })}>
           Undelete
         </Button>
-        <Button
-          kind="quiet"
-          icon="trash"
-          label="Purge"
-          writes
-          onClick={() => open({ Form: PurgeDialog, topic })}
-        />
+        <Button kind="quiet" icon="trash" writes onClick={() => open({ Form: PurgeDialog, topic })}>
+          Purge topic
+        </Button>
       </span>
     ),
   },

@@ -85,7 +85,7 @@ export function TopicFrame({ name, tab, children }: FrameProps): JSX.Element {
           topic?.isInternal === false &&
           mayBeDeleted(topic) && (
             <Button icon="trash" writes needs="Delete" onClick={() => setDeleting(true)}>
-              Delete
+              Delete topic
             </Button>
           )
         }

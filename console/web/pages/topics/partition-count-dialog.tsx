@@ -100,7 +100,7 @@ export function PartitionCountDialog(props: {
   };
   const hint = `It has ${topic.partitionCount}. A higher number grows it, and a divisor folds it.${topic.fold ? ` ${topic.fold.from} undoes the fold.` : ''}`;
   return (
-    <Dialog title="Grow or fold" onClose={props.onClose} submit={submit}>
+    <Dialog title="Change partitions" onClose={props.onClose} submit={submit}>
       <TextField label="Number of partitions" type="number" autofocus hint={hint} {...field('count')} />
       {isFold && !topic.isCompacted && (
         <TextField

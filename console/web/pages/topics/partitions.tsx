@@ -70,7 +70,7 @@ export default function Partitions({ params }: PageProps): JSX.Element {
   const [isChanging, setChanging] = useState(false);
   const change = (
     <Button icon="edit" writes needs="Alter" onClick={() => setChanging(true)}>
-      Grow or fold
+      Change partitions
     </Button>
   );
   return (

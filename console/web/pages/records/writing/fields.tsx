@@ -160,7 +160,7 @@ export const HeaderFields = ({ headers, onChange }: HeaderProps): JSX.Element =>
         />
         <Button
           kind="quiet"
-          icon="trash"
+          icon="close"
           label={`Remove header ${at + 1}`}
           onClick={() => onChange(headers.toSpliced(at, 1))}
         />
