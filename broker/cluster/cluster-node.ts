@@ -345,6 +345,7 @@ export class ClusterNode {
         if (!cluster.isBroker) return controllerOnly;
         const own = { clusterId, directoryId, data, peers, health: this.health };
         const life = new BrokerLifecycle({
+          staticConfigs: owner.staticConfigs,
           ...shared,
           ...addresses,
           ...own,

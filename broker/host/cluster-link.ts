@@ -56,7 +56,7 @@ export async function openOwnMetadata(options: OwnMetadataOptions): Promise<Clus
   const publisher = new MetadataPublisher(image);
   const controller = new ControllerHost({ log, publisher, owner, clock: ports.clock, onFatal });
   const view = new HeldMetadata(publisher);
-  const { brokerId } = owner;
+  const own = { brokerId: owner.brokerId, staticConfigs: owner.staticConfigs, directoryId };
   const tasks = new Tasks(ports, 'node');
   return {
     tasks,
@@ -64,7 +64,7 @@ export async function openOwnMetadata(options: OwnMetadataOptions): Promise<Clus
     removedTopics: new Set(delta.topics.removedIds),
     controller,
     membership: (addresses) =>
-      new Registration({ ...addresses, ports, tasks, metadata: view, controller, brokerId, directoryId }),
+      new Registration({ ...addresses, ports, tasks, metadata: view, controller, ...own }),
     close() {
       tasks.cancel();
       return controller.close();

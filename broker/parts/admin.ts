@@ -45,7 +45,7 @@ export function adminDependencies(context: BrokerContext): AdminDependencies {
 
 function singleLocationsRoute({ metadata, configs, clock, storage }: BrokerContext): AnyRoute {
   return describeLocationsRoute(
-    { metadata },
+    { metadata, configs },
     () => stoppingLossesIn({ metadata, configs, quorum: undefined }) ?? [],
     () =>
       brokerProblemsIn({ metadata, health: undefined, clock, diskFault: diskFaults[storage.store.state] }),

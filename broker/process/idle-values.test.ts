@@ -17,6 +17,7 @@ test('a start names each stored setting that is not valid once, and each unknown
     ['group', 'g', 'later', 'x'],
     ['broker', '', 'log.roll.ms', 'soon'],
     ['broker', '', 'caudal.replicated.default', 'on'],
+    ['broker', '', 'caudal.min.insync.default', 'on'],
   ] as const)
     delta.apply(configRecord({ resourceType: configResourceType[kind], resourceName, name, value }));
   const given = new Map([['group.consumer.assignors', 'range,com.example.Own']]);

@@ -1,4 +1,5 @@
 /** Formats the status of a cluster as tables. */
+import { oneDiskAdvice } from '../../common/admin-api/one-disk-topics.ts';
 import { stoppingLossText, survivalText, unknownPlacesText } from '../../common/admin-api/stopping-loss.ts';
 import { printable } from '../../common/base/printable.ts';
 import type { ClusterStatus, WeakPartition } from '../../client/admin/cluster-status.ts';
@@ -41,18 +42,30 @@ export function statusText(status: ClusterStatus): string {
           }),
         )}${internalNote(status)}`,
     ...singleCopyText(status),
+    ...oneDiskText(status),
     ...(moves.length === 0 ? [] : [movesText(moves)]),
     ...lossesText(status),
   ];
   return blocks.join('\n');
 }
 
+function namesText(names: readonly string[], count: number): string {
+  const more = count > rowsMax ? ` and ${count - rowsMax} more` : '';
+  return `${printable(names.slice(0, rowsMax).join(', '))}${more}`;
+}
+
 function singleCopyText({ singleCopyTopics: topics, brokers }: ClusterStatus): string[] {
   if (topics.length === 0 || brokers.length < 3) return [];
-  const more = topics.length > rowsMax ? ` and ${topics.length - rowsMax} more` : '';
   return [
-    `Topics with only one copy: ${printable(topics.slice(0, rowsMax).join(', '))}${more}\n` +
+    `Topics with only one copy: ${namesText(topics, topics.length)}\n` +
       'The loss of one disk would lose their records. Run `caudal topic alter TOPIC --replication-factor 3`.\n',
+  ];
+}
+
+function oneDiskText({ oneDiskTopics: topics }: ClusterStatus): string[] {
+  if (topics === undefined || topics.count === 0) return [];
+  return [
+    `Replicated topics that can acknowledge a write from one disk: ${namesText(topics.names, topics.count)}\n${oneDiskAdvice}\n`,
   ];
 }
 

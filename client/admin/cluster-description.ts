@@ -1,4 +1,5 @@
 /** Describes the cluster: its ID, its controller, its brokers, and where they run. */
+import type { OneDiskTopics } from '../../common/admin-api/one-disk-topics.ts';
 import type { StoppingLoss } from '../../common/admin-api/stopping-loss.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import {
@@ -68,16 +69,18 @@ export interface LocationsDescription {
   readonly stoppingLosses: readonly StoppingLoss[];
   /** Undefined for release 0.3.0. */
   readonly brokerProblems: readonly BrokerProblem[] | undefined;
+  /** Undefined unless asked for, and for releases up to 0.4.0. */
+  readonly oneDiskTopics: OneDiskTopics | undefined;
 }
 
 /** Undefined for Apache Kafka, release 0.2.0 and a single broker of 0.3.0, and without the right to describe the cluster. */
 export async function describeLocations(
   cluster: Cluster,
-  { omitsLosses = false }: { readonly omitsLosses?: boolean } = {},
+  asked: { readonly omitsLosses?: boolean; readonly asksOneDiskTopics?: boolean } = {},
 ): Promise<LocationsDescription | undefined> {
   const connection = await cluster.any();
   if (!connection.serves(describeLocationsApi)) return undefined;
-  const response = await connection.request(describeLocationsApi, describeLocationsRequest({ omitsLosses }));
+  const response = await connection.request(describeLocationsApi, describeLocationsRequest(asked));
   if (response.errorCode === errorCode.CLUSTER_AUTHORIZATION_FAILED) return undefined;
   if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, 'the cluster');
   const problems = response.problems.map(({ broker, cause, isDemoted, forMs, message, detail }) => ({
@@ -90,6 +93,9 @@ export async function describeLocations(
   }));
   return {
     brokerProblems: response.tellsProblems ? problems : undefined,
+    oneDiskTopics: response.tellsOneDiskTopics
+      ? { count: response.oneDiskTopicCount, names: response.oneDiskTopics }
+      : undefined,
     machines: new Map(response.brokers.map(({ brokerId, machine }) => [brokerId, machine])),
     stoppingLosses: response.losses.map(
       ({ isRack, name, brokers, stopsQuorum, partitions, topics, isAvoidable }) => ({

@@ -1,4 +1,5 @@
 /** The state of a whole cluster: its quorum, its brokers, and the partitions that need attention or are moved. */
+import type { OneDiskTopics } from '../../common/admin-api/one-disk-topics.ts';
 import type { StoppingLoss } from '../../common/admin-api/stopping-loss.ts';
 import type { Cluster } from '../cluster.ts';
 import {
@@ -48,6 +49,7 @@ export interface ClusterStatus {
   /** Undefined if the cluster does not tell them. */
   readonly stoppingLosses?: readonly StoppingLoss[] | undefined;
   readonly brokerProblems?: readonly BrokerProblem[] | undefined;
+  readonly oneDiskTopics?: OneDiskTopics | undefined;
 }
 
 /** `earlier` is the previous result, if there is one. It gives the remaining time of moves. */
@@ -63,7 +65,7 @@ export async function clusterStatus(cluster: Cluster, earlier?: ClusterStatus): 
 }
 
 async function readStatus(cluster: Cluster, earlier: ClusterStatus | undefined): Promise<ClusterStatus> {
-  const locations = await describeLocations(cluster);
+  const locations = await describeLocations(cluster, { asksOneDiskTopics: true });
   await avoidSickBrokers(cluster, locations?.brokerProblems);
   const { clusterId, brokers } = await describeCluster(cluster);
   const moves = await listMoves(cluster, earlier?.moves);
@@ -106,5 +108,6 @@ async function readStatus(cluster: Cluster, earlier: ClusterStatus | undefined):
     moves,
     stoppingLosses: locations?.stoppingLosses,
     brokerProblems: locations?.brokerProblems,
+    oneDiskTopics: locations?.oneDiskTopics,
   };
 }

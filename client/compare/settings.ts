@@ -49,6 +49,13 @@ function normalValue({ name, value }: ConfigEntry): string {
   return /^(true|false)$/i.test(text) ? text.toLowerCase() : text;
 }
 
+/** A new cluster of Caudal requires two in-sync replicas by default, where Kafka requires one. That is no fault of a move. */
+const isSaferDefault = (inOld: ConfigEntry, inNew: ConfigEntry): boolean =>
+  inNew.name === 'min.insync.replicas' &&
+  inOld.source !== 'topic' &&
+  inNew.source === 'default' &&
+  Number(inNew.value) > Number(inOld.value);
+
 function compareTopic(
   { findings, options, mirroredTopics }: Comparison,
   topic: string,
@@ -74,6 +81,7 @@ function compareTopic(
     const message = `${name} is ${shown(inOld)} in OLD, and ${shown(inNew)} in NEW`;
     if (isLocalTopicSetting(name) && mirroredTopics?.has(topic) === true)
       findings.add({ ...place, kind: 'note', message: `${message}; a mirror does not copy this setting` });
+    else if (isSaferDefault(inOld, inNew)) findings.add({ ...place, kind: 'note', message });
     else findings.add({ ...place, kind: isDecisive ? 'difference' : 'note', message });
   }
 }

@@ -36,7 +36,7 @@ export const healthSchema: Schema<ClusterHealth> = schema(
       Type.Object({
         code: Type.String({
           description:
-            'quorum-without-leader, partitions-offline, disk-failed, disk-full, broker-sick, broker-demoted, under-replicated, broker-down, disk-nearly-full, mirror-problem or single-copy. Later releases may add more.',
+            'quorum-without-leader, partitions-offline, disk-failed, disk-full, broker-sick, broker-demoted, under-replicated, broker-down, disk-nearly-full, mirror-problem, single-copy or one-disk. Later releases may add more.',
         }),
         severity: Type.Enum(['warning', 'critical']),
         summary: Type.String({ description: 'The problem and its cause.' }),

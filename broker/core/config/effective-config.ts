@@ -29,6 +29,8 @@ import {
 } from './config-tables.ts';
 import type { ConfigValue, StoredConfig } from './config-value.ts';
 import { defaultText, isSensitive, parseStoredValue } from './config-value.ts';
+import { hasMinInsyncDefault, minInsyncConfig } from './min-insync-default.ts';
+import { followsReplicas, minInsyncOf } from '../metadata/partition-image.ts';
 import { defaultFactorConfig, hasReplicatedDefault, replicatedFactor } from './replicated-default.ts';
 
 /** Source codes of DescribeConfigs. */
@@ -52,6 +54,9 @@ export interface BrokerConfigLayers {
   /** Static settings from the start of this broker. The values of the names in `hidden` come from providers of secrets. */
   readonly static: ReadonlyMap<string, string> & { readonly hidden?: ReadonlySet<string> };
 }
+
+export const isSetIn = (layers: BrokerConfigLayers, name: string): boolean =>
+  layers.broker.has(name) || layers.cluster.has(name) || layers.static.has(name);
 
 export const noConfigLayers: BrokerConfigLayers = {
   broker: new Map(),
@@ -200,15 +205,25 @@ function entryOf(definition: ConfigDefinition, found: readonly LayerValue[]): Co
   };
 }
 
-/** Returns all configurations of a topic for DescribeConfigs. */
+function withDefault(found: readonly LayerValue[], value: number): LayerValue[] {
+  const text = String(value);
+  return found.map((one) =>
+    one.source === configSource.default ? { ...one, parsed: { value, text }, text } : one,
+  );
+}
+
+/** Returns all configurations of a topic for DescribeConfigs. Each of its partitions has at least `replicas` replicas. */
 export function topicConfigEntries(
   values: ReadonlyMap<string, string>,
   layers: BrokerConfigLayers,
+  replicas = 1,
 ): ConfigEntry[] {
   const overrides = { values, source: configSource.dynamicTopic };
-  return [...topicConfigs.values()].map((definition) =>
-    entryOf(definition, findOverridden(definition, overrides, layers)),
-  );
+  return [...topicConfigs.values()].map((definition) => {
+    const found = findOverridden(definition, overrides, layers);
+    const follows = definition.name === minInsyncConfig && hasMinInsyncDefault(layers.cluster);
+    return entryOf(definition, follows ? withDefault(found, minInsyncOf(replicas, followsReplicas)) : found);
+  });
 }
 
 /** Returns all configurations of a group for DescribeConfigs. */
@@ -281,7 +296,7 @@ function typed(values: Iterable<readonly [string, ConfigValue]>): Record<string,
 /** The defaults take 100 µs or more, and the checks of a request need them several times for each topic. */
 const defaultsOfLayers = new WeakMap<BrokerConfigLayers, TopicConfig>();
 
-/** Returns the configuration of a topic without overrides. */
+/** Returns the configuration of a topic without overrides. Read its `minInsyncReplicas` through `minIsrOf`. */
 export function topicDefaults(layers: BrokerConfigLayers): TopicConfig {
   if (!defaultsOfLayers.has(layers)) defaultsOfLayers.set(layers, computeTopicDefaults(layers));
   return defaultsOfLayers.get(layers)!;
@@ -292,6 +307,8 @@ function computeTopicDefaults(layers: BrokerConfigLayers): TopicConfig {
     (definition) =>
       [definition.name, effectiveValue(definition, findAll(definition.synonyms, layers))] as const,
   );
+  if (hasMinInsyncDefault(layers.cluster) && !isSetIn(layers, minInsyncConfig))
+    values.push([minInsyncConfig, followsReplicas]);
   // Safe: the types of the fields are derived from the same definitions as their values.
   return typed(values) as unknown as TopicConfig;
 }

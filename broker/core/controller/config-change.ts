@@ -21,6 +21,7 @@ import {
 } from '../config/config-validation.ts';
 import type { ConfigDefinition } from '../config/config-definition.ts';
 import { defaultText } from '../config/config-value.ts';
+import { minInsyncMark } from '../config/min-insync-default.ts';
 import {
   configResourceType,
   configValuesOf,
@@ -125,6 +126,7 @@ function groupCountError(
 /** Settings that decide which replicas can lead. */
 const leaderSettings: ReadonlySet<string> = new Set([
   'min.insync.replicas',
+  minInsyncMark,
   'unclean.leader.election.enable',
 ]);
 

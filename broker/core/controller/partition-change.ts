@@ -24,6 +24,7 @@ import { lossesFields, withLoss } from '../../../common/protocol/history/possibl
 import { brokerStateOf, type BrokersImage } from '../metadata/brokers.ts';
 import type { TopicConfig } from '../config/config-tables.ts';
 import {
+  followsReplicas,
   isReassigning,
   minIsrOf,
   noLeader,
@@ -74,6 +75,8 @@ export interface PartitionFacts {
   readonly now: number;
   /** Brokers that an operator drains. They lead only if no other replica can. */
   readonly draining?: ReadonlySet<BrokerId>;
+  /** Brokers that may not use the default of `min.insync.replicas` that follows the replicas. */
+  readonly withoutDefault?: ReadonlySet<BrokerId>;
   readonly answersInQuorum?: ((id: BrokerId) => boolean) | undefined;
   readonly config: Pick<TopicConfig, 'minInsyncReplicas' | 'uncleanLeaderElectionEnable' | 'flushMode'>;
 }
@@ -112,8 +115,7 @@ export function partitionChange(
     ...led,
     ...notedTail(before, wanted),
     ...((isUnclean || hasLostCache) && { losses: withLoss(before.losses, loss) }),
-    eligibleLeaderReplicas:
-      led.isr.length < minIsrOf(led, facts.config.minInsyncReplicas) ? led.eligibleLeaderReplicas : none,
+    eligibleLeaderReplicas: led.isr.length < leaderMinIsr(led, facts) ? led.eligibleLeaderReplicas : none,
     lastKnownElr: lastLeader(before, led, wanted),
   };
   // The log of a leader may end earlier after an unclean stop. Its readers notice this only by a new epoch (KIP-101). And a leader must
@@ -131,6 +133,13 @@ export function partitionChange(
     'a partition must keep a replica with its committed records',
   );
   return record;
+}
+
+/** The controller's default does not count if the leader may commit with a smaller ISR. */
+function leaderMinIsr(partition: PartitionImage, { config, withoutDefault }: PartitionFacts): number {
+  const isUnsure =
+    config.minInsyncReplicas === followsReplicas && withoutDefault?.has(partition.leader) === true;
+  return isUnsure ? 1 : minIsrOf(partition, config.minInsyncReplicas);
 }
 
 /** The loss of the last election gets the first offset of its unproven tail. */

@@ -5,6 +5,7 @@
 import { partitionId, type BrokerId } from '../../../common/base/brand.ts';
 import { isDraining } from '../config/broker-marks.ts';
 import type { TopicConfig } from '../config/config-tables.ts';
+import { brokersWithoutDefault } from '../config/min-insync-default.ts';
 import { MetadataDelta } from '../metadata/delta.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
@@ -22,6 +23,7 @@ export class PartitionChanges {
   readonly #now: number;
   readonly #answersInQuorum: ControllerView['answersInQuorum'];
   readonly #draining: ReadonlySet<BrokerId>;
+  readonly #withoutDefault: ReadonlySet<BrokerId>;
   /** Changed partitions by their original image. */
   readonly #changed = new Map<PartitionImage, PartitionImage>();
   #latest: { readonly name: string; readonly config: TopicConfig } | undefined;
@@ -40,6 +42,7 @@ export class PartitionChanges {
     this.#image = delta.toImage();
     const ids = [...this.#image.brokers.keys()];
     this.#draining = new Set(ids.filter((id) => isDraining(this.#image, id)));
+    this.#withoutDefault = brokersWithoutDefault(this.#image);
   }
 
   /** Returns the partition after the changes so far, or undefined if it does not exist. */
@@ -69,6 +72,7 @@ export class PartitionChanges {
     const value = partitionChange(partition, wanted, {
       brokers: this.#image.brokers,
       draining: this.#draining,
+      withoutDefault: this.#withoutDefault,
       answersInQuorum: this.#answersInQuorum,
       now: this.#now,
       config: {

@@ -69,6 +69,12 @@ export const termFeature: SupportedFeature = range('caudal.remote.terms', 0, 1);
 /** A node with `caudal.mirror.source.dir` has this feature in its registration. It is never finalized. */
 export const sourceFilesFeature: SupportedFeature = range('caudal.mirror.files', 0, 1);
 
+/**
+ * In the registration of a broker, level 2 promises that its start settings do not lower the default of `min.insync.replicas`.
+ * Level 1 only knows that default. It is never finalized.
+ */
+export const minInsyncFeature = 'caudal.min.insync';
+
 /** The features in the registration of a broker. */
 export const registeredFeatures: readonly SupportedFeature[] = [
   ...supportedFeatures,

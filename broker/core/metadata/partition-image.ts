@@ -100,6 +100,10 @@ export function partitionChanged(before: PartitionImage, record: PartitionChange
 export const originalReplicas = ({ replicas, addingReplicas }: PartitionImage): readonly BrokerId[] =>
   addingReplicas.length === 0 ? replicas : replicas.filter((id) => !addingReplicas.includes(id));
 
+/** The number of replicas that each of these partitions has, without those that a reassignment adds. */
+export const fewestReplicas = (partitions: readonly PartitionImage[]): number =>
+  partitions.reduce((fewest, one) => Math.min(fewest, originalReplicas(one).length), Infinity);
+
 /** Replicas after the current reassignment. */
 export const targetReplicas = ({ replicas, removingReplicas }: PartitionImage): readonly BrokerId[] =>
   removingReplicas.length === 0 ? replicas : replicas.filter((id) => !removingReplicas.includes(id));
@@ -107,12 +111,25 @@ export const targetReplicas = ({ replicas, removingReplicas }: PartitionImage): 
 export const isReassigning = ({ addingReplicas, removingReplicas }: PartitionImage): boolean =>
   addingReplicas.length + removingReplicas.length > 0;
 
+/** In place of a value of `min.insync.replicas`: nobody has set one, and the default follows the number of replicas. */
+export const followsReplicas = 0;
+
+export const replicatedMinInsync = 2;
+
+/** Returns the `min.insync.replicas` of a partition. The default always leaves one replica that may be down. */
+export function minInsyncOf(replicas: number, configured: number): number {
+  if (configured !== followsReplicas) return configured;
+  return replicas > replicatedMinInsync ? replicatedMinInsync : 1;
+}
+
 /**
  * Size of the ISR from which on the high watermark advances. A partition with fewer replicas than `min.insync.replicas` needs all of
  * them, without those that a reassignment adds.
  */
-export const minIsrOf = (partition: PartitionImage, minInsyncReplicas: number): number =>
-  Math.min(minInsyncReplicas, originalReplicas(partition).length);
+export function minIsrOf(partition: PartitionImage, minInsyncReplicas: number): number {
+  const replicas = originalReplicas(partition).length;
+  return Math.min(minInsyncOf(replicas, minInsyncReplicas), replicas);
+}
 
 /** Records and images never change, so they can have the same lists. */
 const shared = <T>(items: readonly T[]): T[] => items as T[];

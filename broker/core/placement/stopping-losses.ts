@@ -6,7 +6,7 @@ import type { StoppingLoss } from '../../../common/admin-api/stopping-loss.ts';
 import { expectedBrokers, isDraining } from '../config/broker-marks.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { controllerIn } from '../metadata/keyed-records.ts';
-import { targetReplicas } from '../metadata/partition-image.ts';
+import { minInsyncOf, targetReplicas } from '../metadata/partition-image.ts';
 import { type LocatedBroker, ReplicaSpread } from './replica-spread.ts';
 
 export interface ClusterLayout {
@@ -70,10 +70,10 @@ function harmToPartitions(
   const bestFor = bestPlacement(kind, takers);
   const groupOf = new Map(Array.from(image.brokers.values(), (one) => [one.id, one[kind]]));
   for (const { name, partitions } of image.topics.visibleByName.values()) {
-    const minIsr = minInsyncReplicas(name);
+    const configured = minInsyncReplicas(name);
     for (const partition of partitions) {
       const replicas = targetReplicas(partition);
-      const spare = Math.max(0, replicas.length - minIsr);
+      const spare = Math.max(0, replicas.length - minInsyncOf(replicas.length, configured));
       for (let at = spare; at < replicas.length; at++) {
         const group = groupOf.get(replicas[at]!) ?? null;
         if (group === null) continue;

@@ -13,6 +13,7 @@
 import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 import { lostDirectoryId } from '../../core/controller/brokers/replica-directories.ts';
 import { type BrokerEndpoint, brokerStateOf, machineFields } from '../../core/metadata/brokers.ts';
+import type { ConfigValues } from '../../core/metadata/configs.ts';
 import { registeredFeatures, registrationProblem } from '../../core/metadata/features.ts';
 import { ownLocation } from '../../core/placement/location.ts';
 import type { ListenerAddress } from '../../core/config/listener-config.ts';
@@ -49,6 +50,7 @@ export interface BrokerLifecycleOptions
   readonly active: Pick<ActiveController, 'confirmedAt'>;
   readonly controller: ControllerGate;
   readonly brokerId: BrokerId;
+  readonly staticConfigs: ConfigValues;
   readonly clusterId: string;
   /** Id of the data folder. */
   readonly directoryId: Uuid;
@@ -178,7 +180,7 @@ export class BrokerLifecycle implements BrokerMembership {
         clusterId,
         incarnationId,
         listeners: endpoints,
-        features: ownFeatures(config()).map((feature) => ({ ...feature })),
+        features: ownFeatures(config(), this.#options.staticConfigs).map((feature) => ({ ...feature })),
         rack: config().brokerRack,
         logDirs: [directoryId],
         previousBrokerEpoch: this.#previousEpoch,

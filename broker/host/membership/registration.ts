@@ -17,6 +17,7 @@ import {
 } from './advertised-endpoints.ts';
 import type { BrokerMembership } from './broker-membership.ts';
 import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
+import type { ConfigValues } from '../../core/metadata/configs.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import { ownFeatures } from './own-features.ts';
 import type { ShortenedLogs } from '../../core/controller/brokers/shortened-logs.ts';
@@ -27,6 +28,7 @@ export interface RegistrationOptions extends AdvertisedAddresses {
   readonly metadata: MetadataView;
   readonly controller: ControllerGate;
   readonly brokerId: BrokerId;
+  readonly staticConfigs: ConfigValues;
   /** Id of the data folder. */
   readonly directoryId: Uuid;
 }
@@ -67,12 +69,12 @@ export class Registration implements BrokerMembership {
   }
 
   async #register(cleanShutdown: boolean, shortened?: ShortenedLogs): Promise<void> {
-    const { brokerId, directoryId, controller, config } = this.#options;
+    const { brokerId, directoryId, controller, config, staticConfigs } = this.#options;
     const { brokerEpoch } = await controller.propose('registerBroker', {
       brokerId,
       incarnationId: this.#incarnationId,
       endpoints: this.#endpoints(),
-      features: ownFeatures(config()),
+      features: ownFeatures(config(), staticConfigs),
       rack: config().brokerRack,
       logDirs: [directoryId],
       cleanShutdown,

@@ -1,6 +1,6 @@
 // Generated from common/protocol/schema/own/describe-locations.schema. Do not edit: change the schema, then `make generate`.
 // Tells the machine of each broker, and the racks and machines whose loss would stop writes. It also tells
-// which brokers are sick or demoted. Kafka does not have this API.
+// which brokers are sick or demoted, and which topics can acknowledge from one disk. Kafka does not have this API.
 
 import type { Api } from '../schema.ts';
 import type { Reader, UnknownTag } from '../reader.ts';
@@ -9,15 +9,17 @@ import type { Writer } from '../writer.ts';
 export interface DescribeLocationsRequest {
   /** They cost a pass over all partitions. */
   omitsLosses: boolean;
+  asksOneDiskTopics: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function describeLocationsRequest(fields: Partial<DescribeLocationsRequest> = {}): DescribeLocationsRequest {
-  return { omitsLosses: false, ...fields };
+  return { omitsLosses: false, asksOneDiskTopics: false, ...fields };
 }
 
 export function readDescribeLocationsRequest(reader: Reader, _version: number): DescribeLocationsRequest {
   let omitsLosses: boolean = false;
+  let asksOneDiskTopics: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -29,11 +31,17 @@ export function readDescribeLocationsRequest(reader: Reader, _version: number): 
         reader.endTag(outer);
         continue;
       }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        asksOneDiskTopics = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeLocationsRequest = { omitsLosses };
+  const value: DescribeLocationsRequest = { omitsLosses, asksOneDiskTopics };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -41,13 +49,20 @@ export function readDescribeLocationsRequest(reader: Reader, _version: number): 
 export function writeDescribeLocationsRequest(writer: Writer, value: DescribeLocationsRequest, _version: number): void {
   {
     const has0 = value.omitsLosses !== false;
-    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has1 = value.asksOneDiskTopics !== false;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
       tagged.bool(value.omitsLosses);
       writer.endTag(0, tagged);
+    }
+    if (has1) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+      const tagged = writer.beginTag();
+      tagged.bool(value.asksOneDiskTopics);
+      writer.endTag(1, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
@@ -219,11 +234,17 @@ export interface DescribeLocationsResponse {
   /** False: release 0.3.0. */
   tellsProblems: boolean;
   problems: DescribeLocationsResponseProblem[];
+  /** False: not asked, or release 0.4.0. */
+  tellsOneDiskTopics: boolean;
+  /** Topics with three or more replicas and min.insync.replicas=1. */
+  oneDiskTopicCount: number;
+  /** The first of them by name. */
+  oneDiskTopics: string[];
   unknownTags?: UnknownTag[];
 }
 
 export function describeLocationsResponse(fields: Partial<DescribeLocationsResponse> = {}): DescribeLocationsResponse {
-  return { throttleTimeMs: 0, errorCode: 0, brokers: [], losses: [], tellsProblems: false, problems: [], ...fields };
+  return { throttleTimeMs: 0, errorCode: 0, brokers: [], losses: [], tellsProblems: false, problems: [], tellsOneDiskTopics: false, oneDiskTopicCount: 0, oneDiskTopics: [], ...fields };
 }
 
 export function readDescribeLocationsResponse(reader: Reader, version: number): DescribeLocationsResponse {
@@ -241,6 +262,9 @@ export function readDescribeLocationsResponse(reader: Reader, version: number): 
   }
   let tellsProblems: boolean = false;
   let problems: DescribeLocationsResponseProblem[] = [];
+  let tellsOneDiskTopics: boolean = false;
+  let oneDiskTopicCount: number = 0;
+  let oneDiskTopics: string[] = [];
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -261,11 +285,32 @@ export function readDescribeLocationsResponse(reader: Reader, version: number): 
         reader.endTag(outer);
         continue;
       }
+      if (tag === 2) {
+        const outer = reader.beginTag(size);
+        tellsOneDiskTopics = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 3) {
+        const outer = reader.beginTag(size);
+        oneDiskTopicCount = reader.int32();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 4) {
+        const outer = reader.beginTag(size);
+        const count = reader.compactArrayLength();
+        const items: string[] = [];
+        for (let index = 0; index < count; index++) items.push(reader.compactString());
+        oneDiskTopics = items;
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeLocationsResponse = { throttleTimeMs, errorCode, brokers, losses, tellsProblems, problems };
+  const value: DescribeLocationsResponse = { throttleTimeMs, errorCode, brokers, losses, tellsProblems, problems, tellsOneDiskTopics, oneDiskTopicCount, oneDiskTopics };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -286,7 +331,10 @@ export function writeDescribeLocationsResponse(writer: Writer, value: DescribeLo
   {
     const has0 = value.tellsProblems !== false;
     const has1 = (value.problems.length > 0);
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has2 = value.tellsOneDiskTopics !== false;
+    const has3 = value.oneDiskTopicCount !== 0;
+    const has4 = (value.oneDiskTopics.length > 0);
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (has4 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
@@ -303,6 +351,28 @@ export function writeDescribeLocationsResponse(writer: Writer, value: DescribeLo
         tagged.list(items, writeDescribeLocationsResponseProblem, version);
       }
       writer.endTag(1, tagged);
+    }
+    if (has2) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
+      const tagged = writer.beginTag();
+      tagged.bool(value.tellsOneDiskTopics);
+      writer.endTag(2, tagged);
+    }
+    if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
+      const tagged = writer.beginTag();
+      tagged.int32(value.oneDiskTopicCount);
+      writer.endTag(3, tagged);
+    }
+    if (has4) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 4);
+      const tagged = writer.beginTag();
+      {
+        const items = value.oneDiskTopics;
+        tagged.compactArrayLength(items.length);
+        for (const item of items) tagged.compactString(item);
+      }
+      writer.endTag(4, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

@@ -8,7 +8,8 @@ import type { Identity } from '../identity/identity.ts';
 import { LastAnswer } from '../sampler/last-answer.ts';
 import { answeringBrokerOf, type ClusterSnapshot } from '../sampler/snapshot.ts';
 import type { BrokerProblem } from '../../../common/admin-api/broker-problem.ts';
-import { describeBrokerProblems } from '../../../client/admin/cluster-description.ts';
+import type { OneDiskTopics } from '../../../common/admin-api/one-disk-topics.ts';
+import { describeLocations } from '../../../client/admin/cluster-description.ts';
 
 export type QuorumFact =
   | { readonly state: 'led'; readonly description: QuorumDescription }
@@ -22,6 +23,7 @@ export interface ControllerFacts {
   readonly moves: MoveProgress[] | undefined;
   readonly quorum: QuorumFact;
   readonly brokerProblems?: readonly BrokerProblem[] | undefined;
+  readonly oneDiskTopics?: OneDiskTopics | undefined;
 }
 
 async function askForQuorum(cluster: Cluster): Promise<QuorumFact> {
@@ -40,7 +42,9 @@ function createAnswers(identity: Identity) {
     moves: new LastAnswer<readonly Move[]>((earlier) => listMoves(forMoves, earlier)),
     quorum: new LastAnswer(() => askForQuorum(forQuorum)),
     // Each broker knows the last verdict of the controller, so this request does not hang with it.
-    brokerProblems: new LastAnswer(() => describeBrokerProblems(identity.cluster)),
+    locations: new LastAnswer(() =>
+      describeLocations(identity.cluster, { omitsLosses: true, asksOneDiskTopics: true }),
+    ),
   };
 }
 
@@ -51,12 +55,17 @@ export async function controllerFacts(
   const answers = identity.state(createAnswers);
   const answering = answeringBrokerOf(snapshot);
   if (answering !== undefined) for (const cluster of answers.clusters) cluster.prefer(answering);
-  const [moves, quorum, brokerProblems] = await Promise.all([
+  const [moves, quorum, locations] = await Promise.all([
     answers.moves.get(),
     answers.quorum.get(),
-    answers.brokerProblems.get(),
+    answers.locations.get(),
   ]);
-  return { moves: moves?.map(progressOf), quorum: quorum ?? { state: 'unknown' }, brokerProblems };
+  return {
+    moves: moves?.map(progressOf),
+    quorum: quorum ?? { state: 'unknown' },
+    brokerProblems: locations?.brokerProblems,
+    oneDiskTopics: locations?.oneDiskTopics,
+  };
 }
 
 const progressOf = (move: Move): MoveProgress => ({

@@ -7,6 +7,7 @@ import type { MoveProgress } from '../../api/overview.ts';
 import type { SampledDisk, SampledTopic } from '../sampler/snapshot.ts';
 import { healthOf } from './health.ts';
 import type { BrokerProblem } from '../../../common/admin-api/broker-problem.ts';
+import type { OneDiskTopics } from '../../../common/admin-api/one-disk-topics.ts';
 
 const runbook = readFileSync(new URL('../../../docs/operate/runbook.md', import.meta.url), 'utf8');
 
@@ -17,6 +18,7 @@ interface Situation {
   readonly isr?: number[];
   readonly disk?: Partial<SampledDisk>;
   readonly brokerProblems?: BrokerProblem[];
+  readonly oneDiskTopics?: OneDiskTopics;
   readonly adding?: number[];
   readonly quorum?: 'no-leader' | 'unknown';
 }
@@ -29,6 +31,7 @@ function healthIn({
   disk,
   adding = [],
   brokerProblems,
+  oneDiskTopics,
   quorum = 'unknown',
 }: Situation) {
   const disks = [{ path: '/', isOffline: false, totalBytes: 1e10, usableBytes: 5e9, logBytes: 0, ...disk }];
@@ -43,6 +46,7 @@ function healthIn({
   };
   return healthOf(source, {
     brokerProblems,
+    oneDiskTopics,
     quorum: { state: quorum },
     moves: [{ topic: 't', partition: 0, adding } as MoveProgress],
   });
@@ -57,6 +61,12 @@ const cases: readonly (readonly [Situation, string, string])[] = [
     { replicas: [1] },
     'warning',
     '1 partition has only one copy, so the loss of one disk would lose records.',
+  ],
+  [{ oneDiskTopics: { count: 0, names: [] } }, 'healthy', well],
+  [
+    { replicas: [1, 2, 3], oneDiskTopics: { count: 1, names: ['t'] } },
+    'warning',
+    '1 replicated topic can acknowledge a write from one disk, because min.insync.replicas is 1.',
   ],
   [{ down: [3] }, 'warning', 'Broker 3 does not answer.'],
   [
@@ -85,6 +95,13 @@ test('the most urgent problem is the summary, and each names a section that the 
     for (const { runbookSection } of health.findings)
       assert.ok(runbook.includes(`# ${runbookSection}\n`), runbookSection);
   }
+});
+
+test('all topics that can acknowledge from one disk count, although the broker names only some', () => {
+  const oneDiskTopics = { count: 5_000, names: ['deleted', 't'] };
+  const [finding] = healthIn({ replicas: [1, 2, 3], oneDiskTopics }).findings;
+  assert.deepEqual([finding!.topics!.map(({ topic }) => topic), finding!.topicCount], [['t'], 5_000]);
+  assert.match(finding!.nextStep, /`caudal topic alter TOPIC --config min.insync.replicas=2`/);
 });
 
 test('without a quorum, a partition whose leader does not answer counts as offline', () => {

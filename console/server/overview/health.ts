@@ -7,12 +7,14 @@ import { diskUsageOf } from './disks.ts';
 import {
   affectedTopics,
   partitionsText,
+  replicatedPlaces,
   singleCopies,
   weakPartitions,
   type WeakPlace,
   type WeakPlaces,
 } from './weak-partitions.ts';
 import { brokerProblemText } from '../../../common/admin-api/broker-problem.ts';
+import { oneDiskAdvice } from '../../../common/admin-api/one-disk-topics.ts';
 
 const freeSpace = 'Delete topics, reduce their retention, or enlarge the volume.';
 
@@ -78,6 +80,11 @@ const advice = {
     runbookSection: 'One rack or machine would stop writes',
     nextStep:
       'Add replicas with `caudal topic alter TOPIC --replication-factor 3`. Clients keep working meanwhile.',
+  },
+  'one-disk': {
+    severity: 'warning',
+    runbookSection: 'Under-replicated for a long time',
+    nextStep: oneDiskAdvice,
   },
 } as const;
 
@@ -181,13 +188,24 @@ export function healthOf(
     summaries.set('single-copy', `${subject} only one copy, so the loss of one disk would lose records.`);
     places.set('single-copy', single);
   }
+  const oneDisk = facts.oneDiskTopics;
+  if (oneDisk !== undefined && oneDisk.count > 0) {
+    const subject = `${oneDisk.count.toLocaleString('en-US')} replicated topic${oneDisk.count === 1 ? '' : 's'}`;
+    summaries.set(
+      'one-disk',
+      `${subject} can acknowledge a write from one disk, because min.insync.replicas is 1.`,
+    );
+    places.set('one-disk', replicatedPlaces(source, oneDisk.names));
+  }
   const troubled = mirrors.filter(({ problems }) => problems.length > 0);
   if (troubled.length > 0) summaries.set('mirror-problem', mirrorsText(troubled));
   const findings = (Object.keys(advice) as FindingCode[]).flatMap((code): HealthFinding[] => {
     const summary = summaries.get(code);
     if (summary === undefined) return [];
     const affected = places.get(code);
-    return [{ code, summary, ...advice[code], ...(affected && affectedTopics(affected)) }];
+    // The broker names only the first of these topics.
+    const all = code === 'one-disk' ? { topicCount: oneDisk!.count } : {};
+    return [{ code, summary, ...advice[code], ...(affected && affectedTopics(affected)), ...all }];
   });
   const brokers = count === 1 ? 'its broker answers' : `all ${count} brokers answer`;
   const well = `The cluster is healthy: ${brokers}, and all partitions are in sync.`;

@@ -54,6 +54,18 @@ export const singleCopies = ({ topics }: Pick<ClusterSnapshot, 'topics'>): WeakP
       .map(({ partition }) => ({ topic, isInternal, partition, inSyncCount: 1, lacking: [] })),
   );
 
+/** The partitions with three or more replicas of the named topics. */
+export const replicatedPlaces = (
+  { topics }: Pick<ClusterSnapshot, 'topics'>,
+  names: readonly string[],
+): WeakPlace[] =>
+  names.flatMap((topic) => {
+    const { isInternal = false, partitions = [] } = topics.get(topic) ?? {};
+    return partitions
+      .filter(({ replicas }) => replicas.length >= 3)
+      .map(({ partition, isr }) => ({ topic, isInternal, partition, inSyncCount: isr.length, lacking: [] }));
+  });
+
 /** Returns a subject with its verb. The totals of the pages count internal partitions apart, and so does this. */
 export function partitionsText(
   places: readonly WeakPlace[],

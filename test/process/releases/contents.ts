@@ -1,4 +1,5 @@
 /** Reads everything that clients can see of the stored data of a cluster, as plain values that tests compare. */
+import { minInsyncMark } from '../../../broker/core/config/min-insync-default.ts';
 import { replicatedMark } from '../../../broker/core/config/replicated-default.ts';
 import { createHash } from 'node:crypto';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
@@ -94,8 +95,8 @@ async function settingsOf(
   const described = [...resources].map(([resource, entries]) => {
     const set = entries
       .filter(({ source }) => source === type || (type === 'broker' && source !== 'default'))
-      // Releases up to 0.3.0 list this mark as an unknown setting.
-      .filter(({ name }) => name !== replicatedMark)
+      // A release that is older than a mark lists it as an unknown setting.
+      .filter(({ name }) => name !== replicatedMark && name !== minInsyncMark)
       .filter((entry) => type !== 'broker' || resource === '' || isStoredByName(entry));
     return [`${type} ${resource}`, Object.fromEntries(set.map(({ name, value }) => [name, value]))] as const;
   });

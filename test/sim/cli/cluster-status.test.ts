@@ -4,8 +4,11 @@ import { test } from 'node:test';
 
 import { durationText, statusText } from '../../../cli/cluster/status-text.ts';
 import { clusterStatus, type ClusterStatus } from '../../../client/admin/cluster-status.ts';
+import { alterConfigs } from '../../../client/admin/configs.ts';
 import { type Move, remainingMs } from '../../../client/admin/moves.ts';
+import { createTopicsApi } from '../../../common/protocol/generated/create-topics.ts';
 import { seedOfRun } from '../../support/seed.ts';
+import { createTopicsOf } from '../../support/wire/requests.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 
 test('shows the quorum, the brokers and the partitions that lack a replica', async () => {
@@ -66,6 +69,28 @@ test('names the topics with one copy, and does not call them replicated', async 
       /\nAll 2 partitions are available\.\n\nTopics with only one copy: solo\n.*--replication-factor 3/,
     );
     assert.doesNotMatch(statusText({ ...status, brokers: status.brokers.slice(1) }), /one copy|replicated/);
+  });
+});
+
+test('names the first replicated topics that can acknowledge from one disk, until its advice is followed', async () => {
+  const cluster = new ClusterOfThree(seedOfRun(3), ['min.insync.replicas=1']);
+  const client = cluster.client.cluster;
+  await cluster.world.run(async () => {
+    await cluster.startAll();
+    const names = Array.from({ length: 102 }, (_, at) => `t${100 + at}`);
+    await client.askAdmin(createTopicsApi, createTopicsOf(names.toReversed(), { replicationFactor: 3 }));
+    await cluster.create('pair', [1, 2]);
+    await cluster.create('safe', 1, { 'min.insync.replicas': '2' });
+    const status = await clusterStatus(client);
+    assert.deepEqual(status.oneDiskTopics, { count: 102, names: names.slice(0, 100) });
+    assert.match(
+      statusText(status),
+      /from one disk: t100, .* t119 and 82 more\n.*`caudal broker alter default --config min.insync.replicas=2`/,
+    );
+    const set = new Map([['min.insync.replicas', '2']]);
+    await alterConfigs(client, { type: 'broker', name: '' }, { set, remove: [] });
+    await cluster.world.sleep(1_000);
+    assert.doesNotMatch(statusText(await clusterStatus(client)), /one disk/);
   });
 });
 

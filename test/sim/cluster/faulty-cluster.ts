@@ -36,7 +36,6 @@ const memberSettings = (subnet: string, id: number, brokers: number): readonly s
   'controller.listener.names=CONTROLLER',
   `controller.quorum.bootstrap.servers=${Array.from({ length: brokers }, (_, at) => `${subnet}.${at + 1}:9093`).join()}`,
   'default.replication.factor=3',
-  'min.insync.replicas=2',
 ];
 
 /** A single broker runs without a quorum, as it does by default. */

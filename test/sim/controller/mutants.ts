@@ -7,7 +7,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a replica stays in the ELR although the high watermark advances without it',
     file: `${folder}/partition-change.ts`,
-    find: 'led.isr.length < minIsrOf(led, facts.config.minInsyncReplicas) ? led.eligibleLeaderReplicas : none',
+    find: 'led.isr.length < leaderMinIsr(led, facts) ? led.eligibleLeaderReplicas : none',
     replace: 'led.eligibleLeaderReplicas',
     expects: /members of ISR and ELR have all committed records/,
     seed: 5,

@@ -50,7 +50,7 @@ test('three new brokers replicate a topic without options, until their files nam
   await three.world.run(async () => {
     await three.startAll();
     assert.equal(await create(three, 'plain'), '3, min.insync.replicas=2');
-    assert.equal(await create(three, 'explicit', 3), '3, min.insync.replicas=1');
+    assert.equal(await create(three, 'explicit', 3), '3, min.insync.replicas=2');
     const topics = [metadataRequestTopic({ name: 'automatic' })];
     await three.client.cluster.askAdmin(
       metadataApi,
@@ -81,17 +81,19 @@ test('a topic from before the first registration of the third broker gets its th
     three.kill(3);
     await twoServe;
     assert.equal(three.broker(1).metadata.image().brokers.size, 2);
-    assert.equal(await create(three, 'early'), '2, min.insync.replicas=2');
+    assert.equal(await create(three, 'early'), '2, min.insync.replicas=1');
     await three.start([3]);
     await three.until(() => three.partition('early').isr.length === 3);
+    assert.equal(await layoutOf(three, 'early'), '3, min.insync.replicas=2');
   });
 });
 
 for (const [isMarked, ids, expected] of [
-  [true, [1], '1, min.insync.replicas=2'],
+  [true, [1], '1, min.insync.replicas=1'],
+  [true, [1, 2, 3], '3, min.insync.replicas=2'],
   [false, [1, 2, 3], '1, min.insync.replicas=1'],
 ] as const)
-  test(`a restore keeps the defaults of a cluster ${isMarked ? 'with' : 'without'} the mark`, async () => {
+  test(`a restore on ${ids.length} broker(s) keeps the defaults of a cluster ${isMarked ? 'with' : 'without'} the mark`, async () => {
     const three = new MirrorSide(new SimWorld(3), '10.0.0', { brokers: 3, hasBucket: true });
     three.settings.length = 0;
     await three.world.run(async () => {
@@ -102,5 +104,7 @@ for (const [isMarked, ids, expected] of [
       await Promise.all(ids.map((id) => three.startWith(id, [restoring, peersOf(...ids)])));
       await three.client.produce('after', ['accepted']);
       assert.equal(await layoutOf(three, 'after'), expected);
+      if (ids.length === 3) assert.equal(await create(three, 'explicit', 3), '3, min.insync.replicas=2');
+      else assert.ok((await described(three, 2, 'after')).includes('caudal.replication.factor=3'));
     });
   });

@@ -107,6 +107,8 @@ export class ProductCluster extends FaultyCluster implements Fixture {
     const { features } = setup;
     const hasRacks = features.has('racks');
     super(place, hasRacks ? brokersInRacks : 3, 1, (id) => [
+      // The default would be 1 for a topic with two replicas.
+      'min.insync.replicas=2',
       ...settingsOf(setup),
       ...(hasRacks ? locationSettings(world.prng.seed, id) : []),
       ...(second?.settings ?? []),

@@ -18,6 +18,8 @@ export class ScriptedCluster extends ClusterOfThree {
   readonly settings: string[] = [
     // A story that needs replicas places them itself.
     'default.replication.factor=1',
+    // Many stories need a leader that commits alone. The others set `twoInSync`.
+    'min.insync.replicas=1',
     'offsets.topic.num.partitions=1',
     'transaction.state.log.num.partitions=1',
   ];

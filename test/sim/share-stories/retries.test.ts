@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import '../../../broker/features/folds/fold-work.ts';
 import { writableCount } from '../../../broker/core/metadata/feature-records/fold.ts';
+import { minIsrOf } from '../../../broker/core/metadata/partition-image.ts';
 import { shareStateLimits } from '../../../broker/limits.ts';
 import {
   alterPartitionReassignmentsApi,
@@ -158,7 +159,8 @@ test('with dead letters, a lost connection counts as a delivery, and the broker 
         ['5'],
       );
       const { config, image } = fixture.three.broker(1).replicas.visibleTopicByName(letterTopic)!;
-      assert.deepEqual([image.partitions[0]!.replicas.length, config.minInsyncReplicas], [3, 2]);
+      const partition = image.partitions[0]!;
+      assert.deepEqual([partition.replicas.length, minIsrOf(partition, config.minInsyncReplicas)], [3, 2]);
     },
   ));
 

@@ -170,7 +170,7 @@ export const brokerEndpointConfigDefinitions = [
     importance: 'medium',
     scope: 'cluster-wide',
     documentation:
-      'Replication factor of a topic if its creation does not specify one. If it is not set, a new cluster of three or more brokers uses 3, and gives those topics min.insync.replicas=2 unless that is set.',
+      'Replication factor of a topic if its creation does not specify one. If it is not set, a new cluster of three or more brokers uses 3.',
   },
   {
     name: 'max.request.partition.size.limit',

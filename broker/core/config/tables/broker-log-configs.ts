@@ -394,7 +394,8 @@ export const brokerLogConfigDefinitions = [
     valid: { min: 1 },
     importance: 'high',
     scope: 'cluster-wide',
-    documentation: 'Default of the same setting for topics.',
+    documentation:
+      'Default of the same setting for topics. If it is not set, a new cluster uses 2 for partitions with three or more replicas.',
   },
   {
     name: 'unclean.leader.election.enable',

@@ -246,7 +246,8 @@ export const topicConfigDefinitions = [
     default: '1',
     valid: { min: 1 },
     importance: 'medium',
-    documentation: 'Minimum number of in-sync replicas. With fewer, writes with acks=all are rejected.',
+    documentation:
+      'Minimum number of in-sync replicas. With fewer, writes with acks=all are rejected. In a new cluster, the default is 2 for partitions with three or more replicas.',
     synonyms: [{ name: 'min.insync.replicas', scale: 1 }],
   },
   {
@@ -292,7 +293,8 @@ export const topicConfigDefinitions = [
     type: 'boolean',
     default: 'false',
     importance: 'medium',
-    documentation: 'With remote.storage.enable=false, deletes the records that the leader has only in the bucket, once.',
+    documentation:
+      'With remote.storage.enable=false, deletes the records that the leader has only in the bucket, once.',
     synonyms: [],
   },
   {

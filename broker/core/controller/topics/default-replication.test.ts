@@ -1,4 +1,5 @@
-// Which clusters and topics get three replicas and `min.insync.replicas=2` by default.
+// Which clusters and topics get three replicas by default. The brokers register as those of 0.4.0, so
+// such a topic stores `min.insync.replicas=2`. config/min-insync-default.test.ts has later clusters.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,14 +1,14 @@
-// Writes the mark of a new cluster (replicated-default.ts), and gives the topics of that cluster three
-// replicas and `min.insync.replicas=2` if neither their creation nor a setting names a replication factor.
+// Writes the marks of a new cluster (replicated-default.ts, min-insync-default.ts), and gives the topics of
+// that cluster three replicas if neither their creation nor a setting names a replication factor.
 //
-// The 2 is stored with the topic. So other topics keep their value, and nodes of other releases agree on it.
-// They must: an election from the ELR is safe only if the leader and the controller use the same minimum.
+// A cluster that began with release 0.4.0 has only the first mark. There, such a topic stores `min.insync.replicas=2`.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { configRecord } from '../../../../common/protocol/generated/record/config-record.ts';
 import { expectedBrokers } from '../../config/broker-marks.ts';
 import { allBrokers } from '../../config/config-layers.ts';
-import type { BrokerConfigLayers } from '../../config/effective-config.ts';
+import { isSetIn } from '../../config/effective-config.ts';
+import { hasMinInsyncDefault, minInsyncConfig, minInsyncMark } from '../../config/min-insync-default.ts';
 import {
   defaultFactorConfig,
   hasReplicatedDefault,
@@ -16,15 +16,32 @@ import {
   replicatedMark,
 } from '../../config/replicated-default.ts';
 import { configResourceType, type ConfigValues } from '../../metadata/configs.ts';
-import { metadataVersion } from '../../metadata/features.ts';
+import {
+  maxLevelOf,
+  metadataVersion,
+  minInsyncFeature,
+  type SupportedFeature,
+} from '../../metadata/features.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import type { ControllerView } from '../controller-view.ts';
 
-const minInsyncConfig = 'min.insync.replicas';
 const wantedFactorConfig = 'caudal.replication.factor';
 
-const isSet = (layers: BrokerConfigLayers, name: string): boolean =>
-  layers.broker.has(name) || layers.cluster.has(name) || layers.static.has(name);
+const isNew = ({ brokers, features }: MetadataImage): boolean =>
+  brokers.size === 0 && !features.has(metadataVersion);
+
+function markRecord(name: string, value: string): MetadataRecord {
+  const resource = { resourceType: configResourceType.broker, resourceName: allBrokers };
+  return { type: 'ConfigRecord', value: configRecord({ ...resource, name, value }) };
+}
+
+/** Returns the mark that goes with the first registration of a cluster, if that broker knows it. */
+export const minInsyncMarkRecords = (
+  image: MetadataImage,
+  features: readonly SupportedFeature[],
+): MetadataRecord[] =>
+  isNew(image) && maxLevelOf(features, minInsyncFeature) > 0 ? [markRecord(minInsyncMark, 'on')] : [];
 
 /** Returns the change of the mark that goes with the registration of a broker. */
 export function replicatedMarkRecords(
@@ -34,13 +51,10 @@ export function replicatedMarkRecords(
   if (formingBrokers === undefined) return [];
   const layers = configs.layers(image);
   const before = layers.cluster.get(replicatedMark);
-  const isNew = image.brokers.size === 0 && !image.features.has(metadataVersion);
-  const isUndecided = isNew ? !isSet(layers, defaultFactorConfig) : before === 'pending';
+  const isUndecided = isNew(image) ? !isSetIn(layers, defaultFactorConfig) : before === 'pending';
   const registered = image.brokers.size + (image.brokers.has(registering) ? 0 : 1);
   const value = Math.max(formingBrokers, registered) >= replicatedFactor ? 'on' : 'pending';
-  if (!isUndecided || value === before) return [];
-  const resource = { resourceType: configResourceType.broker, resourceName: allBrokers };
-  return [{ type: 'ConfigRecord', value: configRecord({ ...resource, name: replicatedMark, value }) }];
+  return isUndecided && value !== before ? [markRecord(replicatedMark, value)] : [];
 }
 
 export interface TopicReplication {
@@ -53,13 +67,14 @@ export interface TopicReplication {
 export function defaultReplication(view: ControllerView, given: ConfigValues): TopicReplication {
   const { image } = view;
   const layers = view.configs.layers(image);
-  if (!hasReplicatedDefault(layers.cluster) || isSet(layers, defaultFactorConfig))
+  if (!hasReplicatedDefault(layers.cluster) || isSetIn(layers, defaultFactorConfig))
     return { replicationFactor: view.configs.brokerConfig(image).defaultReplicationFactor, configs: given };
   const replicationFactor = Math.max(1, Math.min(replicatedFactor, expectedBrokers(image).length));
   const wanted = Number(given.get(wantedFactorConfig) ?? 0);
   if (wanted > 0) return { replicationFactor: Math.min(wanted, replicationFactor), configs: given };
   const added = new Map<string, string>();
-  if (!isSet(layers, minInsyncConfig)) added.set(minInsyncConfig, '2');
+  if (!hasMinInsyncDefault(layers.cluster) && !isSetIn(layers, minInsyncConfig))
+    added.set(minInsyncConfig, '2');
   // The balancer adds the other replicas when their brokers have joined.
   if (replicationFactor < replicatedFactor) added.set(wantedFactorConfig, String(replicatedFactor));
   return { replicationFactor, configs: new Map([...added, ...given]) };

@@ -1,18 +1,40 @@
 // DescribeLocations (key 1120), version 0. Returns the machine and the problems of each broker, and the racks
-// and machines whose loss would stop writes. It needs the right Describe on the cluster, and names only topics
-// that the client may describe.
+// and machines whose loss would stop writes. On request, it names the replicated topics that can acknowledge from
+// one disk. It needs the right Describe on the cluster, and names only topics that the client may describe.
 
 import type { StoppingLoss } from '../../../../common/admin-api/stopping-loss.ts';
 import {
   describeLocationsApi,
   describeLocationsResponse,
+  type DescribeLocationsResponse,
 } from '../../../../common/protocol/generated/describe-locations.ts';
+import { minIsrOf, originalReplicas, replicatedMinInsync } from '../../../core/metadata/partition-image.ts';
 import type { AdminDependencies } from '../admin-dependencies.ts';
 import { type AnyRoute, route } from '../../route.ts';
 import type { BrokerProblem } from '../../../../common/admin-api/broker-problem.ts';
 
+type Dependencies = Pick<AdminDependencies, 'metadata' | 'configs'>;
+
+const oneDiskTopicsMax = 100;
+
+function oneDiskFields(
+  { metadata, configs }: Dependencies,
+  mayDescribe: (topic: string) => boolean,
+): Partial<DescribeLocationsResponse> {
+  const image = metadata.image();
+  const names: string[] = [];
+  for (const { name, partitions } of image.topics.visibleByName.values()) {
+    const replicated = partitions.find((one) => originalReplicas(one).length > replicatedMinInsync);
+    if (replicated === undefined) continue;
+    const minIsr = minIsrOf(replicated, configs.topicConfig(image, name).minInsyncReplicas);
+    if (minIsr < replicatedMinInsync && mayDescribe(name)) names.push(name);
+  }
+  const oneDiskTopics = names.toSorted().slice(0, oneDiskTopicsMax);
+  return { tellsOneDiskTopics: true, oneDiskTopicCount: names.length, oneDiskTopics };
+}
+
 export const describeLocationsRoute = (
-  { metadata }: Pick<AdminDependencies, 'metadata'>,
+  { metadata, configs }: Dependencies,
   stoppingLosses: () => readonly StoppingLoss[],
   problems: () => BrokerProblem[],
 ): AnyRoute =>
@@ -20,8 +42,9 @@ export const describeLocationsRoute = (
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
     cost: { kind: 'plain' },
-    handle: ({ omitsLosses }, { access }) =>
-      describeLocationsResponse({
+    handle: ({ omitsLosses, asksOneDiskTopics }, { access }) => {
+      const mayDescribe = (name: string): boolean => access?.allows('Describe', 'Topic', name) !== false;
+      return describeLocationsResponse({
         brokers: Array.from(metadata.image().brokers.values(), ({ id, machine }) => ({
           brokerId: id,
           machine,
@@ -31,8 +54,10 @@ export const describeLocationsRoute = (
         losses: (omitsLosses ? [] : stoppingLosses()).map(({ kind, topics, ...rest }) => ({
           ...rest,
           isRack: kind === 'rack',
-          topics: topics.filter((name) => access?.allows('Describe', 'Topic', name) !== false),
+          topics: topics.filter(mayDescribe),
         })),
-      }),
+        ...(asksOneDiskTopics && oneDiskFields({ metadata, configs }, mayDescribe)),
+      });
+    },
     failure: (_request, code) => describeLocationsResponse({ errorCode: code }),
   });

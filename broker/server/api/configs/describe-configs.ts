@@ -4,7 +4,7 @@
 // - A broker resource with an empty name returns only the dynamic configurations of all brokers.
 // - Without configuration keys, or with an empty list, all configurations are returned. Unknown keys are ignored.
 // - Sensitive values are null. The value of an unknown name counts as sensitive.
-// - The mark of a new cluster is no setting. It shows only as the default of `default.replication.factor`.
+// - The marks of a new cluster are no settings. They show only as the defaults of `default.replication.factor` and `min.insync.replicas`.
 // - Other clients than Caudal's see our own configurations with another source or flag (foreign-view.ts).
 // - A broker logger resource returns the log level (broker-loggers.ts).
 //
@@ -23,9 +23,11 @@ import {
 import { configTypeCode, meaningOf } from '../../../core/config/config-definition.ts';
 import { brokerConfigDefinition } from '../../../core/config/config-tables.ts';
 import { allBrokers, groupOverridesOf, topicOverridesOf } from '../../../core/config/config-layers.ts';
+import { minInsyncMark } from '../../../core/config/min-insync-default.ts';
 import { replicatedMark } from '../../../core/config/replicated-default.ts';
 import { isStateConfig } from '../../../core/config/tables/state-configs.ts';
 import { configResourceType, configValuesOf } from '../../../core/metadata/configs.ts';
+import { fewestReplicas } from '../../../core/metadata/partition-image.ts';
 import { topicNameProblem } from '../../../core/metadata/topic-name.ts';
 import { errorCode, type ErrorName } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -69,7 +71,7 @@ export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
   });
 }
 
-/** All steps read the same image. Topics with equal overrides share one list, which saves most of the time and memory. */
+/** All steps read the same image. Topics with equal overrides and replicas share one list, which saves most of the time and memory. */
 function* describe(
   dependencies: Dependencies,
   request: DescribeConfigsRequest,
@@ -90,7 +92,8 @@ function* describe(
     const { resourceType, resourceName, configurationKeys } = resource;
     if (resourceType !== configResourceType.topic || !image.topics.visibleByName.has(resourceName))
       return resultFor(resource);
-    const key = JSON.stringify([configurationKeys, ...topicOverridesOf(image, resourceName)]);
+    const replicas = fewestReplicas(image.topics.visibleByName.get(resourceName)!.partitions);
+    const key = JSON.stringify([configurationKeys, replicas, ...topicOverridesOf(image, resourceName)]);
     if (!described.has(key)) described.set(key, resultFor(resource));
     return { ...described.get(key)!, resourceName };
   });
@@ -157,7 +160,10 @@ function unknownConfigs(
 ): DescribeConfigsResponseConfig[] {
   const names = [...new Set([...broker.keys(), ...cluster.keys()])];
   return names
-    .filter((name) => brokerConfigDefinition(name) === undefined && name !== replicatedMark)
+    .filter(
+      (name) =>
+        brokerConfigDefinition(name) === undefined && name !== replicatedMark && name !== minInsyncMark,
+    )
     .map((name) => {
       const sources = [
         ...(broker.has(name) ? [configSource.dynamicBroker] : []),
@@ -184,9 +190,13 @@ function entriesOf(
   if (resourceType === configResourceType.topic) {
     const problem = topicNameProblem(resourceName);
     if (problem !== undefined) return { code: 'INVALID_TOPIC_EXCEPTION', message: problem };
-    if (!image.topics.visibleByName.has(resourceName))
-      return { code: 'UNKNOWN_TOPIC_OR_PARTITION', message: null };
-    return topicConfigEntries(topicOverridesOf(image, resourceName), layers);
+    const topic = image.topics.visibleByName.get(resourceName);
+    if (topic === undefined) return { code: 'UNKNOWN_TOPIC_OR_PARTITION', message: null };
+    return topicConfigEntries(
+      topicOverridesOf(image, resourceName),
+      layers,
+      fewestReplicas(topic.partitions),
+    );
   }
   if (resourceType === configResourceType.broker) {
     if (resourceName === allBrokers)

@@ -105,9 +105,9 @@ async function create(
   const listed = new Map<string, ReturnType<typeof configsOf>>();
   const topics = results.map((result) => {
     const fine = result.errorCode === errorCode.NONE;
-    const key = JSON.stringify([...result.configs]);
+    const key = JSON.stringify([result.replicationFactor, ...result.configs]);
     if (fine && version >= configsSinceVersion && !listed.has(key)) {
-      listed.set(key, configsOf(topicConfigEntries(result.configs, layers)));
+      listed.set(key, configsOf(topicConfigEntries(result.configs, layers, result.replicationFactor)));
     }
     return createTopicsResponseTopic({
       name: result.name,

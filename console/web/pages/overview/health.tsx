@@ -29,7 +29,9 @@ const Affected = ({
       ))}
       {topicCount > topics.length && (
         <li>
-          <Link to={code === 'single-copy' ? '/topics' : '/topics?show=unhealthy&sort=health'}>
+          <Link
+            to={['single-copy', 'one-disk'].includes(code) ? '/topics' : '/topics?show=unhealthy&sort=health'}
+          >
             {plural(topicCount - topics.length, 'more topic')}
           </Link>
         </li>

@@ -118,25 +118,29 @@ test('topics, partition counts and decisive settings are differences, and other 
     assert.equal(equal.result, 'equal');
     assert.deepEqual(
       equal.findings.filter(({ topic }) => topic === 'same').map(({ message }) => message.split(' is ')[0]),
-      ['the replication factor', 'segment.bytes'],
+      ['the replication factor', 'min.insync.replicas', 'segment.bytes'],
     );
     await inOld.createTopic('_schemas', unexpiring());
     await inNew.createTopic('extra', unexpiring());
     await inOld.createTopic(
       'orders',
-      unexpiring({ partitions: 2, configs: { 'max.message.bytes': '5000' } }),
+      unexpiring({ partitions: 2, configs: { 'max.message.bytes': '5000', 'min.insync.replicas': '1' } }),
     );
-    await inNew.createTopic('orders', unexpiring({ partitions: 3 }));
+    await inNew.createTopic('orders', unexpiring({ partitions: 3, replicationFactor: 3 }));
     assert.deepEqual(linesOf(await compare()), [
       'different',
       'difference _schemas: only OLD has it',
       'difference extra: only NEW has it',
       'difference orders: the partition count is 2 in OLD, and 3 in NEW',
       'difference orders: max.message.bytes is 5000 in OLD, and 1048588 (default) in NEW',
+      'difference orders: min.insync.replicas is 1 in OLD, and 2 (default) in NEW',
     ]);
-    assert.deepEqual(linesOf(await compare({ skip: ['topics'], ignoredSettings: ['max.message.bytes'] })), [
-      'equal',
-    ]);
+    assert.deepEqual(
+      linesOf(
+        await compare({ skip: ['topics'], ignoredSettings: ['max.message.bytes', 'min.insync.replicas'] }),
+      ),
+      ['equal'],
+    );
     assert.deepEqual(
       linesOf(await compare({ topics: { include: ['*e*'], exclude: ['_*', 'extra', 'orders'] } })),
       ['equal'],
