@@ -33,6 +33,21 @@ export async function buildGoTests(name: string, module: string, testedPackage: 
   return join(folder, program);
 }
 
+/** Builds the program of a published module (`path@version`) from its unmodified source. Returns its path. */
+export async function buildPublishedGo(
+  name: string,
+  module: string,
+  { main = '.', tags = '' }: { readonly main?: string; readonly tags?: string } = {},
+): Promise<string> {
+  const timeoutMs = 1_800_000;
+  const folder = await cached(name, `${module} ${tags}`, async (into) => {
+    const download = await mustRun('go', ['mod', 'download', '-json', module], { cwd: into, timeoutMs });
+    const { Dir: source } = JSON.parse(download.stdout.toString()) as { Dir: string };
+    await mustRun('go', ['build', '-tags', tags, '-o', join(into, name), main], { cwd: source, timeoutMs });
+  });
+  return join(folder, name);
+}
+
 async function goOutput(
   name: string,
   module: string,
