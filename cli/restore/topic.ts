@@ -101,6 +101,9 @@ function otherTopicText(name: string, { topicId, offsets, point, time }: PointRo
   ].join('\n');
 }
 
+const readersNote =
+  'A reader without a group, such as a Spark or Flink job, skips new records if it is beyond END. Move it back before it runs again.';
+
 function resultText(
   restored: RestoredTopic,
   groups: readonly RestoredGroup[],
@@ -118,6 +121,7 @@ function resultText(
     ...(wasFolding
       ? ['The point was written during a fold, so a key may have records in two partitions.']
       : []),
+    ...(name === source ? [readersNote] : []),
     ...groups.map((group) => groupText(name, group)),
     ...otherTopics.map((other) => otherTopicText(source, other)),
   ];

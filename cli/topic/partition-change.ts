@@ -3,6 +3,7 @@ import { printable } from '../../common/base/printable.ts';
 import { divisorsBelow } from '../../common/base/divisors.ts';
 import type { Fold } from '../../common/protocol/fold.ts';
 import { createPartitions } from '../../client/admin/admin.ts';
+import { type ReaderWarnings, readerWarningsOf } from '../../client/admin/clients/reader-warnings.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { affectedGroups, forecastDrain } from '../../client/admin/fold-plan.ts';
 import { describeFolds, foldPartitions, isDraining } from '../../client/admin/folds.ts';
@@ -23,6 +24,12 @@ export interface PartitionOptions {
 
 type Details = Pick<Outcome, 'text' | 'value'>;
 
+const linesOf = (sentences: readonly string[] = []): string =>
+  sentences.map((sentence) => `${printable(sentence)}\n`).join('');
+
+const readersValue = (warnings: ReaderWarnings | undefined): object | undefined =>
+  warnings && { readersWithoutGroup: warnings.readersWithoutGroup, hasAllReaders: warnings.hasAllReaders };
+
 /** Returns the details to print after the success message, such as the plan of a fold. */
 export async function changePartitions(
   cluster: Cluster,
@@ -39,13 +46,16 @@ export async function changePartitions(
   if (options.drainUntil !== undefined || options.approve !== undefined)
     throw new CommandError(`--drain-until and --approve need fewer partitions than the ${from} of ${name}`);
   const validateOnly = options.dryRun;
+  const warnings = await readerWarningsOf(cluster, { name, from, to: count, configs: options.config });
+  const text = linesOf(warnings?.effects);
+  const value = warnings === undefined ? {} : { plan: { from, to: count, ...readersValue(warnings) } };
   if (count === from && running !== undefined && isDraining(running)) {
     await foldPartitions(cluster, { name, count, validateOnly });
-    return { text: `This undoes the fold: all ${from} partitions take writes again.\n`, value: {} };
+    return { text: `This undoes the fold: all ${from} partitions take writes again.\n${text}`, value };
   }
   const [result] = await createPartitions(cluster, new Map([[name, count]]), { validateOnly });
   if (result?.error !== undefined) throw result.error;
-  return { text: '', value: {} };
+  return { text, value };
 }
 
 interface Reduction {
@@ -68,12 +78,14 @@ async function fold(cluster: Cluster, reduction: Reduction, options: PartitionOp
   const intended = { name, from, to, drainUntilMs, isRunning, configs: options.config ?? new Map() };
   const forecast = await forecastDrain(cluster, intended);
   const groups = await affectedGroups(cluster, name);
+  const warnings = await readerWarningsOf(cluster, intended);
   const names = groups.map(({ groupId, isStreams }) => (isStreams ? `${groupId} (Kafka Streams)` : groupId));
   const text = [
     `Fold from ${from} to ${to} partitions. Possible numbers: ${possible.join(', ')}.\n`,
     forecastText(to, forecast),
     `Affected groups: ${printable(names.join(', ')) || 'none'}.\n`,
-    ...forecast.effects.map((effect) => `${printable(effect)}\n`),
+    linesOf(warnings?.effects),
+    linesOf(forecast.effects),
   ].join('');
   const unapproved = groups.filter(({ groupId, isStreams }) => isStreams && !approve.includes(groupId));
   const obstacles = [
@@ -95,6 +107,6 @@ async function fold(cluster: Cluster, reduction: Reduction, options: PartitionOp
   if (!dryRun) await foldPartitions(cluster, request, reduction.topicId);
   return {
     text: asks ? '' : text,
-    value: { plan: { from, to, possible, groups, ...forecastValue(forecast) } },
+    value: { plan: { from, to, possible, groups, ...readersValue(warnings), ...forecastValue(forecast) } },
   };
 }

@@ -184,6 +184,8 @@ export interface PartitionCountPlan {
   readonly obstacles: string[];
   readonly groups: { readonly groupId: string; readonly needsApproval: boolean }[];
   readonly goneAtMs?: number;
+  readonly readersWithoutGroup?: { readonly clientId: string; readonly user: string }[];
+  readonly hasAllReaders?: boolean;
 }
 
 export const partitionPlanSchema: Schema<PartitionCountPlan> = schema(
@@ -198,5 +200,11 @@ export const partitionPlanSchema: Schema<PartitionCountPlan> = schema(
       description: 'The groups that a fold affects.',
     }),
     goneAtMs: Type.Optional(epochMs('When the partitions that a fold closes are empty.')),
+    readersWithoutGroup: Type.Optional(
+      Type.Array(Type.Object({ clientId: Type.String(), user: Type.String() }), {
+        description: 'Clients such as Spark jobs. It is missing if the change is no risk to them.',
+      }),
+    ),
+    hasAllReaders: Type.Optional(Type.Boolean({ description: 'False if some of them may be missing.' })),
   }),
 );

@@ -16,6 +16,7 @@ import type { Cluster } from '../../client/cluster.ts';
 import { alterTopicConfigs } from '../../client/admin/configs.ts';
 import { undeleteTopic } from '../../client/admin/deleted-topics.ts';
 import { ApiError } from '../../client/errors.ts';
+import { readerWarningsOf } from '../../client/admin/clients/reader-warnings.ts';
 import { affectedGroups, forecastDrain } from '../../client/admin/fold-plan.ts';
 import { foldPartitions } from '../../client/admin/folds.ts';
 import { describeGroup } from '../../client/groups/group-description.ts';
@@ -115,7 +116,15 @@ export class KafkaTopicAdmin implements TopicAdmin {
     return withBrokerErrors(async () => {
       const kafka = this.#kafka(cluster);
       const drain = await forecastDrain(kafka, { ...fold, name });
-      return { ...drain, groups: await affectedGroups(kafka, name), nowMs: kafka.ports.clock.wall() };
+      // A drain can last for weeks, and only the plan before it shows the effects.
+      const warnings = fold.isRunning ? undefined : await readerWarningsOf(kafka, { ...fold, name });
+      const effects = [...drain.effects, ...(warnings?.effects ?? [])];
+      return {
+        ...drain,
+        effects,
+        groups: await affectedGroups(kafka, name),
+        nowMs: kafka.ports.clock.wall(),
+      };
     });
   }
 

@@ -132,6 +132,12 @@ test('adding partitions reports the share of remapped keys and 0 moved bytes', (
   assert.equal(grown.keysRemappedPercent, 50);
   assert.equal(grown.bytes, 0);
   assert.match(grown.effect ?? '', /50 % of keys/);
+  assert.doesNotMatch(grown.effect ?? '', /Spark/);
+});
+
+test('a growth with strict ordering names the option that a Spark job needs', () => {
+  const topic = exampleTopic({ spec: { partitions: 8, ordering: 'strict' } });
+  assert.match(plan(topic, observedOf({ count: 4 })).effect ?? '', /Spark .* kafkaConsumer\.pollTimeoutMs/);
 });
 
 test('remappedPercent equals the share of hashes that get another partition', () => {

@@ -190,6 +190,7 @@ export function planned(topic: Topic, observed: ObservedTopic | undefined, parts
 /** Limits of the status schema. */
 const stepsMax = 64;
 const stepLengthMax = 1024;
+const effectLengthMax = 2048;
 const shortened = (text: string): string =>
   text.length <= stepLengthMax ? text : `${text.slice(0, stepLengthMax - 1)}…`;
 
@@ -284,6 +285,10 @@ function effectOf({ spec }: Topic, actions: readonly Action[], forecast?: FoldFo
           'Existing groups read the new partitions from their start. No records are moved.',
       );
     }
+    if ((action.kind === 'grow' || action.kind === 'unfold') && spec.ordering === 'strict')
+      effects.push(
+        'A Spark job can fail while the order barrier withholds records, unless its kafkaConsumer.pollTimeoutMs is a minute above caudal.ordering.timeout.ms.',
+      );
     if (action.kind === 'fold')
       effects.push(...(forecast?.effects ?? []).map((effect) => effect.slice(0, 300)));
     if (action.kind === 'configure') {
@@ -304,5 +309,5 @@ function effectOf({ spec }: Topic, actions: readonly Action[], forecast?: FoldFo
     if (action.kind === 'own' && action.from !== '')
       effects.push('The resource that owned the topic before then reports a conflict.');
   }
-  return effects.length === 0 ? undefined : effects.join(' ');
+  return effects.length === 0 ? undefined : effects.join(' ').slice(0, effectLengthMax);
 }

@@ -54,6 +54,9 @@ const groupsLine = ({ topic, groupIds }: AffectedGroups, isWide: boolean): strin
     : `These groups lose their offsets in ${topic}: ${printable(someOf(groupIds, isWide))}. `) +
   'A group that the source cluster lacks then starts where its auto.offset.reset says.\n';
 
+const readersLine =
+  'A reader without a group, such as a Spark or Flink job, skips records if it is beyond a cut. Stop it, and move it back to the cut.\n';
+
 const keptLine = (keptFor: string | undefined): string =>
   keptFor === undefined
     ? ''
@@ -74,6 +77,7 @@ export function planText(
     ...shown,
     more > 0 ? `  and ${counted(more, 'more partition')}; -o wide shows all\n` : '',
     keptLine(count > 0 ? keptFor : undefined),
+    count > 0 ? readersLine : '',
     ...groups.map((one) => groupsLine(one, isWide)),
     remarksBlock('These selected topics stay writable here, and are not exported:', plan.warnings, {
       isWide,

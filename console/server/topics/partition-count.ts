@@ -1,5 +1,6 @@
 /** The routes that plan and change the number of partitions: a growth, a fold, or the undo of a fold. */
 import { createPartitions } from '../../../client/admin/admin.ts';
+import { readerWarningsOf } from '../../../client/admin/clients/reader-warnings.ts';
 import { affectedGroups, forecastDrain } from '../../../client/admin/fold-plan.ts';
 import { describeFolds, foldPartitions, isDraining } from '../../../client/admin/folds.ts';
 import type { Cluster } from '../../../client/cluster.ts';
@@ -42,6 +43,12 @@ async function situationOf(cluster: Cluster, name: string, wish: PartitionWish):
 }
 
 async function planOf(cluster: Cluster, situation: PlannedCount): Promise<PartitionCountPlan> {
+  const plan = await changePlanOf(cluster, situation);
+  const warnings = plan.obstacles.length > 0 ? undefined : await readerWarningsOf(cluster, situation);
+  return { ...plan, ...warnings, effects: [...plan.effects, ...(warnings?.effects ?? [])] };
+}
+
+async function changePlanOf(cluster: Cluster, situation: PlannedCount): Promise<PartitionCountPlan> {
   const { from, to, running } = situation;
   const plan = { from, to, isFinal: false, effects: [], obstacles: [], groups: [] };
   if (to === from && running !== undefined && isDraining(running))

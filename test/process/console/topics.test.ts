@@ -14,6 +14,7 @@ import { startSecuredBroker } from '../../support/console/secured.ts';
 import { append, commit, hourMs, minuteMs, sampled, topicWith } from '../../support/console/topic-data.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { atOnceMs, longWaitMs, patienceMs } from '../../support/patience.ts';
+import { committedValues } from '../../support/wire/committed-values.ts';
 
 // A broker that hangs stays in the metadata.
 const brokers = await CaudalCluster.start(3, {
@@ -119,6 +120,21 @@ test('each change of a topic that Kubernetes owns is refused, unless it is force
   assert.match(plan.obstacles.join(), /never be empty/);
   assert.match(await refusal('/topics/owned', { method: 'DELETE' }), /^409 /);
   await running.json('/topics/owned?force=true', { method: 'DELETE' });
+});
+
+test('the plans of a fold and of a strict growth name the readers without a group', async () => {
+  await topicWith(client, 'assigned', [[Date.now()], []]);
+  await topicWith(client, 'ordered', [[]], { 'caudal.ordering': 'strict' });
+  const job = ownClient(brokers.broker(1).bootstrap, { clientId: 'job', retryTimeoutMs: patienceMs });
+  await committedValues(job, 'assigned', 0).finally(() => job.close());
+  await running.json('/topics/assigned/records?direction=forward');
+  const planOf = (topic: string, count: number): Promise<PartitionCountPlan> =>
+    running.json(`/topics/${topic}/partition-plan?count=${count}`);
+  const fold = await planOf('assigned', 1);
+  assert.deepEqual(fold.readersWithoutGroup, [{ clientId: 'job', user: 'User:ANONYMOUS' }]);
+  assert.match(fold.effects.join(), /Readers without a group: job\..*failOnDataLoss=false/);
+  assert.equal((await planOf('assigned', 4)).readersWithoutGroup, undefined);
+  assert.match((await planOf('ordered', 2)).effects.join(), /none seen lately.*pollTimeoutMs=1860000/);
 });
 
 test('a timeline counts each offset once, also with timestamps out of order, and places groups', async () => {

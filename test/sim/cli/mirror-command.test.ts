@@ -1,6 +1,5 @@
 /** The text that `caudal mirror` prints, against two simulated clusters. */
 import assert from 'node:assert/strict';
-import { mock } from 'node:test';
 import { cutCommand } from '../../../cli/mirror/cut/cut-command.ts';
 import { promoteCommand } from '../../../cli/mirror/promote.ts';
 import { stopCommand } from '../../../cli/mirror/stop.ts';
@@ -10,24 +9,9 @@ import { Steering } from '../mirror/control/steering.ts';
 import { failOver, write } from '../mirror/cut/cut-steps.ts';
 import { mirrorStory } from '../mirror/two-clusters.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { outputOf } from './command-output.ts';
 
 const options = { yes: true, dryRun: false, timeout: 60_000, output: 'text' } as const;
-
-/** Returns what a command prints on a stream. The test runner writes bytes to stdout, and these pass. */
-async function outputOf(
-  command: () => Promise<unknown>,
-  stream: NodeJS.WriteStream = process.stdout,
-): Promise<string> {
-  const pass = stream.write.bind(stream);
-  let text = '';
-  const writes = mock.method(stream, 'write', (chunk: string | Uint8Array) => {
-    if (typeof chunk !== 'string') return pass(chunk);
-    text += chunk;
-    return true;
-  });
-  await command().finally(() => writes.mock.restore());
-  return text;
-}
 
 mirrorStory('promote does not count the topics that were promoted before', async (clusters) => {
   const { source, target } = clusters;
