@@ -25,6 +25,9 @@ export interface Program {
   readonly args: readonly string[];
   readonly logFile: string;
   readonly classPath?: string;
+  /** They override those of a small JVM. */
+  readonly flags?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** A running JVM. It is killed when the test process exits. */
@@ -38,11 +41,13 @@ export class Jvm {
   }
 
   /** Starts a program. Its output is appended to its log file. */
-  static async start({ mainClass, args, logFile, classPath }: Program): Promise<Jvm> {
+  static async start({ mainClass, args, logFile, classPath, flags = [], env }: Program): Promise<Jvm> {
     const path = classPath ?? (await ecosystemClassPath());
     const log = await open(logFile, 'a');
-    const flags = [...smallJvm(), '-cp', path];
-    const child = adopt(spawn('java', [...flags, mainClass, ...args], { stdio: ['ignore', log.fd, log.fd] }));
+    const line = [...smallJvm(), ...flags, '-cp', path, mainClass, ...args];
+    const child = adopt(
+      spawn('java', line, { stdio: ['ignore', log.fd, log.fd], env: { ...process.env, ...env } }),
+    );
     await log.close();
     return new Jvm(child, logFile);
   }

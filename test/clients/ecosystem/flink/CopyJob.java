@@ -1,6 +1,7 @@
 // A Flink job that copies the topic `orders` to `output` exactly once. Arguments: bootstrap servers, the folder for checkpoints, and
 // optionally a checkpoint to continue from. A fourth argument is a new uid for the sink, which then starts without its state in that
 // checkpoint. When the folder has the file `stop`, the job ends with a savepoint. With the file `pooling`, the sink reuses its transactional ids.
+// With the file `position`, the source has a new uid, and starts at that offset of partition 0.
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +14,10 @@ import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.sink.TransactionNamingStrategy;
 import org.apache.flink.connector.kafka.source.KafkaSource;
+import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.core.execution.SavepointFormatType;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.kafka.common.TopicPartition;
 
 public class CopyJob {
   public static void main(String[] args) throws Exception {
@@ -25,10 +28,16 @@ public class CopyJob {
         "jobmanager.bind-host", "127.0.0.1",
         "taskmanager.bind-host", "127.0.0.1"));
     if (args.length > 2) settings.setString("execution.state-recovery.path", "file://" + args[2]);
-    if (args.length > 3) settings.setString("execution.state-recovery.ignore-unclaimed-state", "true");
+    var position = Path.of(args[1], "position");
+    var isNewSource = Files.exists(position);
+    var offsets = isNewSource
+        ? OffsetsInitializer.offsets(Map.of(new TopicPartition("orders", 0), Long.parseLong(Files.readString(position))))
+        : OffsetsInitializer.earliest();
+    if (args.length > 3 || isNewSource) settings.setString("execution.state-recovery.ignore-unclaimed-state", "true");
     var source = KafkaSource.<String>builder()
         .setBootstrapServers(args[0])
         .setTopics("orders")
+        .setStartingOffsets(offsets)
         .setValueOnlyDeserializer(new SimpleStringSchema())
         .build();
     var records = KafkaRecordSerializationSchema.<String>builder()
@@ -46,7 +55,7 @@ public class CopyJob {
         .setProperty("transaction.timeout.ms", "900000")
         .build();
     var environment = StreamExecutionEnvironment.createLocalEnvironment(1, settings);
-    var orders = environment.fromSource(source, WatermarkStrategy.noWatermarks(), "orders").uid("orders");
+    var orders = environment.fromSource(source, WatermarkStrategy.noWatermarks(), "orders").uid(isNewSource ? "new-orders" : "orders");
     orders.sinkTo(sink).uid(args.length > 3 ? args[3] : "output");
     var job = environment.executeAsync();
     var result = job.getJobExecutionResult();
