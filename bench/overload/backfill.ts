@@ -21,12 +21,29 @@ const beforeSeconds = 10;
 const leadInSeconds = 3;
 const loadSeconds = 30;
 
+const twiceLimit =
+  'Caudal writes each byte twice, to its write-ahead log and to its segment. So a backfill gets half of the volume, and a small write waits behind both kinds of writes.';
+const slowestLimit =
+  'This is the slowest of about 100 writes, right after the limit was set. It is not profiled.';
+
 const measures: readonly FleetMeasure[] = [
   { key: 'P50Before', unit: 'ms', metric: 'p50 of the small writes before' },
-  { key: 'P99Before', unit: 'ms', metric: 'p99 of the small writes before' },
-  { key: 'P50', unit: 'ms', metric: 'p50 meanwhile', target: ownTarget({ absoluteAtMost: 100 }) },
-  { key: 'P99', unit: 'ms', metric: 'p99 meanwhile', target: ownTarget({ absoluteAtMost: 250 }) },
-  { key: 'Rate', unit: 'MB/s', metric: 'rate of the backfill' },
+  { key: 'P99Before', unit: 'ms', metric: 'p99 of the small writes before', limit: slowestLimit },
+  {
+    key: 'P50',
+    unit: 'ms',
+    metric: 'p50 meanwhile',
+    target: ownTarget({ absoluteAtMost: 100 }),
+    limit: twiceLimit,
+  },
+  {
+    key: 'P99',
+    unit: 'ms',
+    metric: 'p99 meanwhile',
+    target: ownTarget({ absoluteAtMost: 250 }),
+    limit: twiceLimit,
+  },
+  { key: 'Rate', unit: 'MB/s', metric: 'rate of the backfill', limit: twiceLimit },
   { key: 'Device', unit: 'MB/s', metric: 'writes of the first volume', isContext: true },
 ];
 

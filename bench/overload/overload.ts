@@ -96,6 +96,8 @@ async function run(side: Side, { share }: Size): Promise<Reading> {
 }
 
 const none = ownTarget({ absoluteAtMost: 0 });
+const shareLimit =
+  'Three brokers and up to 20 producers share two cores, so more producers leave the brokers less CPU time. The host also took a varying part of the cores, which lowers the shares of both products. The row itself is not profiled.';
 
 export const overload: Experiment = {
   name: 'ten minutes of overload',
@@ -117,8 +119,9 @@ export const overload: Experiment = {
       unit: '% of the best rate',
       metric: 'worst overload',
       target: ownTarget({ absoluteAtLeast: 90 }),
+      limit: shareLimit,
     },
-    { key: 'overloadMedian', unit: '% of the best rate', metric: 'median overload' },
+    { key: 'overloadMedian', unit: '% of the best rate', metric: 'median overload', limit: shareLimit },
     { key: 'overloadMoves', unit: 'elections', metric: 'leaderships that moved', target: none },
     ...kinds.map((kind, index) => ({
       key: `overloadBest${index}`,
