@@ -8,6 +8,9 @@ import {
   describeLocationsResponse,
   type DescribeLocationsResponse,
 } from '../../../../common/protocol/generated/describe-locations.ts';
+import { topicOverridesOf } from '../../../core/config/config-layers.ts';
+import { topicDefaults } from '../../../core/config/effective-config.ts';
+import { minInsyncConfig } from '../../../core/config/min-insync-default.ts';
 import { minIsrOf, originalReplicas, replicatedMinInsync } from '../../../core/metadata/partition-image.ts';
 import type { AdminDependencies } from '../admin-dependencies.ts';
 import { type AnyRoute, route } from '../../route.ts';
@@ -22,11 +25,14 @@ function oneDiskFields(
   mayDescribe: (topic: string) => boolean,
 ): Partial<DescribeLocationsResponse> {
   const image = metadata.image();
+  const defaults = topicDefaults(configs.layers(image));
   const names: string[] = [];
   for (const { name, partitions } of image.topics.visibleByName.values()) {
     const replicated = partitions.find((one) => originalReplicas(one).length > replicatedMinInsync);
     if (replicated === undefined) continue;
-    const minIsr = minIsrOf(replicated, configs.topicConfig(image, name).minInsyncReplicas);
+    // The console asks often, and all settings of each topic would take too long.
+    const own = topicOverridesOf(image, name).get(minInsyncConfig);
+    const minIsr = minIsrOf(replicated, Number(own ?? defaults.minInsyncReplicas));
     if (minIsr < replicatedMinInsync && mayDescribe(name)) names.push(name);
   }
   const oneDiskTopics = names.toSorted().slice(0, oneDiskTopicsMax);

@@ -112,7 +112,7 @@ const Plan = ({ step, plan }: { step: ChosenStep; plan: MirrorStepPlan }): JSX.E
     {plan.blockers.length > 0 && (
       <>
         <h3>It is blocked now. This plan updates itself.</h3>
-        <RemarkList remarks={plan.blockers} tone="bad" />
+        <RemarkList remarks={plan.blockers} tone="bad" hidesAdvice={step.action === 'stop'} />
       </>
     )}
     {plan.warnings.length > 0 && (

@@ -164,7 +164,12 @@ copyStory(
     await target.start([1]);
     await assert.rejects(story.steer('stop'), refusal);
     assert.equal(story.state.phase, 'copying');
-    await alterMirror(target.cluster, { name: 'old', action: 'stop', abortsCommitted: true });
+    const { warnings } = await alterMirror(target.cluster, {
+      name: 'old',
+      action: 'stop',
+      abortsCommitted: true,
+    });
+    assert.match(warnings[0]!.message, /--abort-committed/);
     await target.eventually('the topic is stopped', () => story.state.phase === 'stopped');
     assert.deepEqual(await servedBy(story), ['1']);
     assert.deepEqual(

@@ -147,7 +147,8 @@ export function decideStop(order: MirrorOrder, mirror: MirrorImage): MirrorDecis
     ...phaseRecords(order, changing, 'stopping'),
     ...(mayEnd ? endRecords(mirror, all, changing) : []),
   ];
-  return accepted(records, { topics, warnings });
+  // The user must see the committed transactions that `abortsCommitted` gives up.
+  return accepted(records, { topics, warnings: [...blockers, ...warnings] });
 }
 
 /** The mirror ends in the decision in which its last topics leave, so that nothing is copied after a promotion of all topics. */

@@ -137,6 +137,13 @@ test('a new topic has no more replicas than brokers, and no more min.insync.repl
   assert.deepEqual(settingsWith(1), {});
 });
 
+test('the default minimum of in-sync replicas of a source applies only to a copy with three replicas', () => {
+  const source = from('default', { 'min.insync.replicas': '2' });
+  const minimumWith = (replicationFactor: number): string | undefined =>
+    firstLocalSettings(source, { ...local, replicationFactor, hasBucket: false }).get('min.insync.replicas');
+  assert.deepEqual([2, 3].map(minimumWith), [undefined, '2']);
+});
+
 test('the first epoch is above that of the source, and a chain of mirrors ends before the epochs overflow', () => {
   assert.equal(firstMirroredEpoch(emptyImage, -1), 2 ** 20);
   assert.equal(firstMirroredEpoch(emptyImage, 2 ** 20 + 7), 2 ** 21 + 7);

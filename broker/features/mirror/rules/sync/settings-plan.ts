@@ -13,6 +13,7 @@ import { parseConfigValue } from '../../../../core/config/config-value.ts';
 import { isCopiedTopicSetting, isExcludedTopicSetting } from '../../../../core/config/copied-settings.ts';
 import { type BrokerConfigLayers, topicConfigEntries } from '../../../../core/config/effective-config.ts';
 import type { ConfigValues } from '../../../../core/metadata/configs.ts';
+import { followsReplicas, minInsyncOf } from '../../../../core/metadata/partition-image.ts';
 
 export interface SourceSetting {
   readonly value: string;
@@ -106,7 +107,11 @@ export interface NewTopicFacts extends Omit<LocalSettings, 'stored'> {
 export function firstLocalSettings(source: SourceSettings, facts: NewTopicFacts): Map<string, string> {
   const { mirrorSettings, defaults, replicationFactor, hasBucket } = facts;
   const settings = new Map<string, string>();
-  const minInsync = Math.min(Number(source.get('min.insync.replicas')?.value), replicationFactor);
+  const ofSource = source.get('min.insync.replicas');
+  // A default that follows the source's replicas must not make a copy with two replicas need both.
+  const most =
+    ofSource?.origin === 'default' ? minInsyncOf(replicationFactor, followsReplicas) : replicationFactor;
+  const minInsync = Math.min(Number(ofSource?.value), most);
   if (minInsync > Number(defaults.get('min.insync.replicas')))
     settings.set('min.insync.replicas', String(minInsync));
   // Other products also tier compacted topics. Here, all their records stay on the disks.
