@@ -3,8 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import kafkajs from 'kafkajs';
 
+import { describeQuorum } from '../../../client/admin/quorum-description.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { foreignClient } from '../../support/foreign-client.ts';
+import { ownClient } from '../../support/own-client.ts';
 import { registerOn } from '../../support/schemas/stored-schemas.ts';
 import { untilPasses } from '../../support/until.ts';
 
@@ -16,7 +18,10 @@ test('the last of three brokers refuses writes, unless the topic has a minimum o
   const cluster = await CaudalCluster.start(3, { 'offsets.topic.num.partitions': '1' }, undefined, {
     registry: true,
   });
-  const kafka = foreignClient(cluster.broker(1).bootstrap);
+  // The active controller stays, so that no stop has to wait for an election.
+  const client = ownClient(cluster.bootstrap);
+  const last = (await describeQuorum(client).finally(() => client.close()))!.leaderId;
+  const kafka = foreignClient(cluster.broker(last).bootstrap);
   const admin = kafka.admin();
   const producer = kafka.producer({
     retry: { retries: 0 },
@@ -38,7 +43,7 @@ test('the last of three brokers refuses writes, unless the topic has a minimum o
   const configEntries = [{ name: 'retention.ms', value: '86400000' }];
   await admin.alterConfigs({ validateOnly: false, resources: [{ type, name: 'altered', configEntries }] });
   await admin.describeGroups(['billing']);
-  await untilPasses(() => registerOn(cluster.broker(1), 'Order'));
+  await untilPasses(() => registerOn(cluster.broker(last), 'Order'));
   await cluster.untilReplicated();
   const names = [...replicated, '__consumer_offsets', '_schemas'];
   await untilPasses(async () => {
@@ -52,13 +57,12 @@ test('the last of three brokers refuses writes, unless the topic has a minimum o
     );
   });
 
-  await cluster.broker(3).stop();
-  await cluster.broker(2).stop();
+  for (const [id, broker] of cluster.brokers) if (id !== last) await broker.stop();
   await producer.connect();
   const send = (topic: string): Promise<unknown> =>
     producer.send({ topic, acks: -1, messages: [{ value: 'a' }] });
-  // The metadata of the last broker may arrive a little later.
-  await untilPasses(() => send('alone'));
+  // The last broker may begin to lead a little later.
+  await untilPasses(() => send('alone'), { isRetried: (error) => error instanceof kafkajs.KafkaJSError });
   for (const topic of replicated)
     await assert.rejects(send(topic), /fewer in-sync replicas than required/, topic);
 });
