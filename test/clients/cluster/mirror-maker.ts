@@ -55,7 +55,8 @@ async function write(client: Cluster, topic: string, targets: readonly number[])
   for (const partition of targets)
     for (let number = 0; number < recordsPerWrite; number++) {
       const key = Buffer.from(`${targets.length}-${partition}-${number}`);
-      await producer.send(partition, { key, value: key, headers: [], timestamp: Date.now() - 10 * dayMs });
+      const headers = [{ key: 'trace', value: key }];
+      await producer.send(partition, { key, value: key, headers, timestamp: Date.now() - 10 * dayMs });
     }
   await producer.flush();
 }
@@ -70,8 +71,10 @@ async function recordsOf(client: Cluster, topic: string): Promise<string[]> {
   const lines: string[] = [];
   for (const partition of partitions)
     for await (const { batch } of consumer.batches([{ partition, start: 0, end: ends.get(partition)! }]))
-      for (const { key, value, timestamp } of await openBatch(batch, topic, nodeCompression))
-        lines.push([partition, Buffer.from(key ?? []), Buffer.from(value ?? []), timestamp].join(' '));
+      for (const { key, value, headers, timestamp } of await openBatch(batch, topic, nodeCompression)) {
+        const fields = [key, value, ...headers.map((header) => header.value)];
+        lines.push([partition, ...fields.map((bytes) => Buffer.from(bytes ?? [])), timestamp].join(' '));
+      }
   return lines;
 }
 
@@ -134,6 +137,7 @@ function connectorsOf(source: string, target: string): Record<string, ConnectorC
     'sync.topic.configs.interval.seconds': '1',
     'key.converter': converter,
     'value.converter': converter,
+    'header.converter': converter,
   };
   return {
     prices: { ...common, topics: 'prices' },

@@ -344,7 +344,7 @@ const states: readonly (readonly [string, readonly [number, string], Readonly<Re
   ['the owner of a user', [broker, ''], { 'caudal.user.owner.CN=ada': '{"namespace":"shop"}' }],
   ['the owner of a subject', [broker, ''], { 'caudal.schema.owner.:.team:shop/money.proto': 'shop' }],
   ['the ACLs of groups', [broker, ''], { 'caudal.acl.owner.0': 'a,b' }],
-  ['the marks of a broker', [broker, '1'], { 'broker.drain': 'true', 'broker.absence': 'restarting' }],
+  ['the absence of a broker', [broker, '1'], { 'broker.absence': 'restarting' }],
   [
     'the order barrier of a topic',
     [topic, 't'],
@@ -398,6 +398,16 @@ for (const [what, resource, state] of states) {
     }
   });
 }
+
+test('AlterConfigs keeps a drain, and each client sees it as an override that it can delete', async () => {
+  const fixture = await withTopic();
+  const drain = { 'broker.drain': 'true' };
+  await replaced(fixture, [broker, '1'], drain);
+  const named = { 'log.retention.ms': '9000' };
+  assert.deepEqual(await replaced(fixture, [broker, '1'], named), { ...drain, ...named });
+  const [foreign] = (await describe(fixture, [broker, '1', ['broker.drain']])).configs;
+  assert.deepEqual([foreign?.value, foreign?.configSource], ['true', 2]);
+});
 
 test('AlterConfigs changes a kept value that it names', async () => {
   const fixture = await withTopic();

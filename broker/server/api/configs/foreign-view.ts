@@ -7,6 +7,7 @@
 // Caudal's clients get the true source, because the operator of each release looks for its state among the overrides.
 
 import type { DescribeConfigsResponseConfig } from '../../../../common/protocol/generated/describe-configs.ts';
+import { demotedConfig, drainConfig } from '../../../core/config/broker-marks.ts';
 import { topicConfigsUnknownToKafka } from '../../../core/config/config-tables.ts';
 import { configSource } from '../../../core/config/effective-config.ts';
 import { isStateConfig } from '../../../core/config/tables/state-configs.ts';
@@ -14,11 +15,15 @@ import { configResourceType } from '../../../core/metadata/configs.ts';
 
 export const isForeignSoftware = (clientSoftware: string): boolean => !clientSoftware.startsWith('caudal ');
 
+/** People set these too, and `kafka-configs.sh` deletes only what it sees as an override. */
+const setByUsers: ReadonlySet<string> = new Set([drainConfig, demotedConfig]);
+
 export function foreignViewOf(
   config: DescribeConfigsResponseConfig,
   resourceType: number,
 ): DescribeConfigsResponseConfig {
-  const shown = isStateConfig(config.name) ? withStaticSource(config) : config;
+  const shown =
+    isStateConfig(config.name) && !setByUsers.has(config.name) ? withStaticSource(config) : config;
   const isUnknown = resourceType === configResourceType.topic && topicConfigsUnknownToKafka.has(config.name);
   return isUnknown ? { ...shown, readOnly: true } : shown;
 }

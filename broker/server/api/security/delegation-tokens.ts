@@ -38,7 +38,7 @@ function refusingRoute<Request extends object, Response extends object>(
             ? errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
             : errorCode.DELEGATION_TOKEN_AUTH_DISABLED,
       }),
-    failure: (_request, code) => refusal({ errorCode: code }),
+    failure: (_request, code) => refusal({ errorCode: code as ErrorCode }),
   });
 }
 

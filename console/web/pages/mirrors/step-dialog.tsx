@@ -75,6 +75,10 @@ const FailoverLosses = ({ plan: { lag, lagMs, canPromote } }: { plan: MirrorStep
         </li>
         <li>Open transactions. They are aborted here, even if the source cluster has committed them.</li>
         <li>The latest offsets of groups. Consumers may get some records again.</li>
+        <li>
+          New records, for a reader without a group, such as a Spark or Flink job. If it is beyond the end of
+          the copy, move it back.
+        </li>
       </ul>
     </Notice>
     {canPromote && <Notice>Nothing blocks a promotion, which loses nothing. Consider that instead.</Notice>}
