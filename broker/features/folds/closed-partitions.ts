@@ -116,11 +116,12 @@ export class ClosedPartitions {
     return this.routeOf({ topic, fold, leader }, connection) === 'wait';
   }
 
-  untilReady(partitions: readonly WrittenPartition[], connection: object): Promise<void> {
+  untilReady(partitions: readonly WrittenPartition[], connection: object, waitMs?: number): Promise<void> {
     // Unlike `some`, `filter` asks each partition, so all handovers begin at once.
     return waitBriefly(
       this.#context,
       () => partitions.filter((one) => this.mustWait(one, connection)).length === 0,
+      waitMs,
     );
   }
 

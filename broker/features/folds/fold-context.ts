@@ -53,9 +53,13 @@ export function foldingLeader(
 /** The longest time that a request waits for a step of a fold. It is short, because later requests of the connection wait too. */
 const waitMsMax = 2_000;
 
-/** Polls until the condition is true, the broker stops, or `waitMsMax` has passed. The caller must check the condition again. */
-export async function waitBriefly(context: FoldContext, isTrue: () => boolean): Promise<void> {
+/** Polls until the condition is true, the broker stops, or `waitMs` has passed. The caller must check the condition again. */
+export async function waitBriefly(
+  context: FoldContext,
+  isTrue: () => boolean,
+  waitMs: number = waitMsMax,
+): Promise<void> {
   const { clock } = context.ports;
-  const endMs = clock.monotonic() + waitMsMax;
+  const endMs = clock.monotonic() + waitMs;
   while (!isTrue() && clock.monotonic() < endMs) if (!(await context.tasks.sleep(5))) return;
 }

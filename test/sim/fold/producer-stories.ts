@@ -186,6 +186,29 @@ export async function writesWithoutAcknowledgement(actors: Actors): Promise<void
   assert.equal(connection.isOpen, false);
 }
 
+export async function slowCloseWithoutAcknowledgement(actors: Actors): Promise<void> {
+  const { cluster, client } = actors;
+  const topic = await FoldingTopic.create(actors, apart, { 'min.insync.replicas': 3 });
+  await cluster.stop(3);
+  const uncommitted = { ...requestOf({ partition: 1, value: 'before' }, cluster.nowMs), acks: 1 };
+  await client.ask(2, { api: produceApi, version: 12, request: uncommitted });
+  await topic.change(1, 'fold');
+  await cluster.world.sleep(500);
+  const target = { host: cluster.machine(2).address, port: brokerPort, timeoutMs: 1_000 };
+  const connection = await PeerConnection.open(cluster.world.machine('10.0.0.7').ports, target, 'client');
+  const request = { ...requestOf({ partition: 1, value: 'a' }, cluster.nowMs), acks: 0, timeoutMs: 0 };
+  connection.send({
+    api: produceApi,
+    version: 12,
+    write: (writer) => produceApi.writeRequest(writer, request, 12),
+  });
+  await cluster.world.sleep(5_000);
+  await cluster.start([3]);
+  await topic.until('drain');
+  await cluster.world.sleep(1_000);
+  assert.deepEqual([await topic.values(0), connection.isOpen], [['a'], true]);
+}
+
 export async function damagedBatch(actors: Actors): Promise<void> {
   const topic = await FoldingTopic.create(actors, apart);
   await topic.change(1, 'drain');

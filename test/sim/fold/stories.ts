@@ -19,6 +19,8 @@ export const stories: Readonly<Record<string, (actors: Actors) => Promise<void>>
   'folded batches do not overtake a refused one': producers.batchesBehindARefusedOne,
   'batches without a producer id keep their order': producers.orderWithoutIdempotence,
   'a folded batch with acks=0 is stored, or its connection is closed': producers.writesWithoutAcknowledgement,
+  'a batch with acks=0 waits for a closed partition that settles slowly':
+    producers.slowCloseWithoutAcknowledgement,
   'a damaged batch gets no new checksum, and a producer id cannot claim a lane': producers.damagedBatch,
   'transactions of an old client span the fold and the undo': producers.oldTransactions,
   'transactions of a new client span the fold and the undo': producers.newTransactions,

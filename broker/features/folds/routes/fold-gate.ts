@@ -58,9 +58,13 @@ export class FoldGate implements ChainedGate {
   untilReady(request: ProduceRequest, context: RequestContext): Promise<void> | undefined {
     const { folds } = this.#dependencies;
     if (!folds.isUsed) return undefined;
+    // Without a response, the client cannot repeat a refused batch.
+    const waitMs = request.acks === 0 ? redirectTimeoutMs : undefined;
     return folds
       .loaded()
-      .then(({ closed }) => closed.untilReady(this.#partitionsOf(request, context), context.connection));
+      .then(({ closed }) =>
+        closed.untilReady(this.#partitionsOf(request, context), context.connection, waitMs),
+      );
   }
 
   intercept(
