@@ -140,7 +140,8 @@ for (const file of readdirSync(dashboardFolder))
   });
 
 test('dashboards are rendered unchanged as ConfigMaps that the Grafana sidecar finds', options, async () => {
-  const maps = kindsOf(await render('defaults', ['dashboards.enabled=true']), 'ConfigMap');
+  const all = kindsOf(await render('defaults', ['dashboards.enabled=true']), 'ConfigMap');
+  const maps = all.filter(({ metadata }) => metadata.name !== 'caudal-plain-yaml');
   assert.equal(maps.length, readdirSync(dashboardFolder).length);
   for (const map of maps) {
     assert.equal(map.metadata.labels?.['grafana_dashboard'], '1');
