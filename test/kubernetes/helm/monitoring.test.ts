@@ -141,7 +141,7 @@ for (const file of readdirSync(dashboardFolder))
 
 test('dashboards are rendered unchanged as ConfigMaps that the Grafana sidecar finds', options, async () => {
   const all = kindsOf(await render('defaults', ['dashboards.enabled=true']), 'ConfigMap');
-  const maps = all.filter(({ metadata }) => metadata.name !== 'caudal-plain-yaml');
+  const maps = all.filter(({ metadata }) => !metadata.name.endsWith('-plain-yaml'));
   assert.equal(maps.length, readdirSync(dashboardFolder).length);
   for (const map of maps) {
     assert.equal(map.metadata.labels?.['grafana_dashboard'], '1');
