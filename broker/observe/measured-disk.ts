@@ -169,6 +169,10 @@ class MeasuredFile implements DiskFile {
     return count;
   }
 
+  readUncached(into: Uint8Array, position: number): Promise<number> {
+    return this.#measures.wait(this.#file.readUncached(into, position));
+  }
+
   watchReads(listener: ReadListener): void {
     this.#file.watchReads(listener);
   }

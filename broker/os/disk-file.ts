@@ -13,6 +13,7 @@ import { type AppendedFile, deviceWaits } from './device-waits.ts';
 import { withDiskErrors, errnoOf, callInThreadPool } from './disk-errors.ts';
 import type { DirectWrite, QuickWrites } from './quick-writes.ts';
 import { closeDescriptor, openDescriptor } from './spare-descriptors.ts';
+import { readDirect } from './uncached-read.ts';
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_DSYNC, O_DIRECT } = fs.constants;
 
@@ -142,8 +143,23 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
     });
   }
 
-  async read(into: Uint8Array, position: number): Promise<number> {
+  async readUncached(into: Uint8Array, position: number): Promise<number> {
     this.#assertOpen();
+    this.#inFlight++;
+    try {
+      const count = await readDirect({ descriptor: this.#descriptor, path: this.path }, into, position);
+      return count ?? (await this.#read(into, position));
+    } finally {
+      this.#endCall();
+    }
+  }
+
+  read(into: Uint8Array, position: number): Promise<number> {
+    this.#assertOpen();
+    return this.#read(into, position);
+  }
+
+  async #read(into: Uint8Array, position: number): Promise<number> {
     this.#onRead?.(position, into.byteLength);
     this.#inFlight++;
     try {

@@ -71,3 +71,20 @@ test('preallocate syncs a large file in steps of 4 MiB, so that no durable write
   (await nodeDisk.preallocate(path, 9 << 20)).close();
   assert.deepEqual(syncedMebibytes, [4, 8, 9]);
 });
+
+for (const refusedCall of ['none', 'openSync', 'read'] as const)
+  test(`an uncached read is a plain one only if O_DIRECT is refused: ${refusedCall}`, async (context) => {
+    const file = nodeDisk.open(import.meta.filename, 'read');
+    context.after(() => file.close());
+    let plainReads = 0;
+    file.watchReads(() => plainReads++);
+    if (refusedCall !== 'none')
+      context.mock.method(fs, refusedCall).mock.mockImplementationOnce(() => {
+        throw Object.assign(new Error('invalid argument'), { code: 'EINVAL' });
+      });
+    applyMocks(context);
+    const into = Buffer.alloc(11);
+    assert.equal(await file.readUncached(into, 3), 11);
+    assert.equal(into.toString(), 'Differences');
+    assert.equal(plainReads, refusedCall === 'none' && process.platform === 'linux' ? 0 : 1);
+  });

@@ -60,6 +60,11 @@ export interface DiskFile {
   readSync(into: Uint8Array, position: number): number;
   /** Like `readSync`, for bytes that may not be in the page cache. */
   read(into: Uint8Array, position: number): Promise<number>;
+  /**
+   * Like `read`, but from the device, and without filling the page cache. It also returns bytes that are not synced yet.
+   * It is a plain `read` where the file system cannot do that. It needs a free descriptor while it runs.
+   */
+  readUncached(into: Uint8Array, position: number): Promise<number>;
   /** Calls back before each `read` and `readSync` of this object. It replaces an earlier listener. */
   watchReads(listener: ReadListener): void;
   /** Truncates the file, or extends it with zeros, to `size` bytes. */

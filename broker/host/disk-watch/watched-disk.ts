@@ -61,8 +61,16 @@ class WatchedFile implements DiskFile {
   }
 
   read(into: Uint8Array, position: number): Promise<number> {
+    return this.#read(() => this.wrapped.read(into, position));
+  }
+
+  readUncached(into: Uint8Array, position: number): Promise<number> {
+    return this.#read(() => this.wrapped.readUncached(into, position));
+  }
+
+  #read(call: () => Promise<number>): Promise<number> {
     return this.#withThread(() => {
-      const reading = this.wrapped.read(into, position);
+      const reading = call();
       const end = (): void => void this.#device.pendingReads--;
       this.#device.pendingReads++;
       reading.then(end, end);

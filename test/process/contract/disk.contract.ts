@@ -124,6 +124,38 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
     file.close();
   });
 
+  check(
+    'an uncached read takes any position and length, and returns unsynced bytes too',
+    async (disk, root) => {
+      const content = pattern(700_001, 3).map((byte, at) => byte ^ (at >> 12));
+      const file = disk.open(`${root}/a`, 'create');
+      file.writeSync([content.subarray(0, 600_000)], 0);
+      await file.sync();
+      file.writeSync([content.subarray(600_000)], 600_000);
+      for (const position of [0, 1, 4_096, 4_095, 599_999, 700_000, 700_001, 700_002, 900_000])
+        for (const length of [0, 1, 4_096, 300_000, 800_000]) {
+          const expected = content.subarray(position, position + length);
+          const into = new Uint8Array(length + 3).fill(7).subarray(3);
+          assert.equal(await file.readUncached(into, position), expected.length);
+          assert.equal(Buffer.compare(into.subarray(0, expected.length), expected), 0);
+          assert.equal(into[expected.length] ?? 7, 7);
+        }
+      file.close();
+    },
+  );
+
+  check('uncached reads get the open file, although it is replaced and closed', async (disk, root) => {
+    const file = disk.open(`${root}/a`, 'create');
+    file.writeSync([pattern(9_000, 1)], 0);
+    disk.open(`${root}/b`, 'create').close();
+    disk.rename(`${root}/b`, `${root}/a`);
+    const [first, second] = [new Uint8Array(4_500), new Uint8Array(4_500)];
+    const reads = Promise.all([file.readUncached(first, 0), file.readUncached(second, 4_500)]);
+    file.close();
+    assert.deepEqual(await reads, [4_500, 4_500]);
+    assert.deepEqual(Uint8Array.of(...first, ...second), pattern(9_000, 1));
+  });
+
   check('truncate shortens a file, or extends it with zeros', (disk, root) => {
     const file = disk.open(`${root}/a`, 'create');
     file.writeSync([pattern(9_000, 1)], 0);

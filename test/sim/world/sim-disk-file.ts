@@ -149,6 +149,12 @@ export class SimDiskFile implements DiskFile {
     return count;
   }
 
+  async readUncached(into: Uint8Array, position: number): Promise<number> {
+    this.#assertUsable();
+    await this.#disk.wait('read', into.byteLength);
+    return this.#inode.readDevice(into, position);
+  }
+
   watchReads(listener: ReadListener): void {
     this.#onRead = listener;
   }

@@ -88,11 +88,25 @@ export class SimInode {
   }
 
   read(into: Uint8Array, position: number): number {
-    const count = Math.max(0, Math.min(into.byteLength, this.size - position));
+    const count = this.#copy(into, position, (index) => this.#cached[index]);
     this.#load(position, count);
+    return count;
+  }
+
+  /** Bypasses the page cache. A dirty page is read as it will be on the device, but does not become durable by that. */
+  readDevice(into: Uint8Array, position: number): number {
+    return this.#copy(
+      into,
+      position,
+      (index) => (this.#isClean(index) ? this.#durable : this.#cached)[index],
+    );
+  }
+
+  #copy(into: Uint8Array, position: number, pageAt: (index: number) => Page): number {
+    const count = Math.max(0, Math.min(into.byteLength, this.size - position));
     for (let at = 0; at < count; ) {
       const [index, within, length] = pieceAt(position + at, count - at);
-      const page = this.#cached[index];
+      const page = pageAt(index);
       if (page === undefined) into.fill(0, at, at + length);
       else into.set(page.subarray(within, within + length), at);
       at += length;
