@@ -31,3 +31,9 @@ export const strayFolderName = (topic: string, partition: number, id: string): s
   markedName({ topic, partition }, id, 'stray');
 
 export const isDeletedFolder = (name: string): boolean => name.endsWith('-delete');
+
+/** Returns undefined unless the name is a result of `strayFolderName`. */
+export function partitionOfStray(name: string): number | undefined {
+  const partition = /-(\d{1,10})\.\w+-stray$/.exec(name)?.[1];
+  return partition === undefined ? undefined : Number(partition);
+}
