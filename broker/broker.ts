@@ -66,6 +66,7 @@ import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { producePart, producePath } from './parts/produce.ts';
 import { producerBudgetPart } from './parts/producer-budget.ts';
+import { repairsPart } from './parts/repairs.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 import { undeletePart } from './parts/undelete.ts';
 import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
@@ -157,6 +158,7 @@ export class Broker {
     const { housekeeping } = this.#add(
       backgroundPart(context, partitions, protection.retention, this.#parts),
     );
+    this.#add(repairsPart(context, partitions, housekeeping));
     const { sessions, readPath } = this.#add(dataPart(context, partitions, housekeeping));
     const shareGroups = this.#add(shareGroupsPart(context, partitions, { groups, shareState, readPath }));
     this.#add(groupsAheadPart(context, partitions, protection, shareGroups));

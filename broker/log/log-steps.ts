@@ -2,7 +2,7 @@
 //
 //   checkpoint   Syncs the log and writes its snapshots (checkpoint/log-sync.ts), or removes obsolete snapshots.
 //   drop         Removes the oldest segments (housekeeping.ts, local-start.ts).
-//   swap         Replaces segments by their compacted copy (segment/segment-swap.ts).
+//   swap         Replaces segments by their compacted or repaired copy (segment/segment-swap.ts).
 //   truncation   Removes the newest records (log-truncator.ts).
 //
 // During a step, a log can only grow or be closed. Long scans are no steps: they note `PartitionLog.truncations`, and ask `isAt` later.
@@ -11,6 +11,7 @@
 // All other steps wait only for the disk.
 
 import { assert } from '../../common/base/assert.ts';
+import { ConcurrencyLimit } from '../../common/flow/concurrency-limit.ts';
 import { DiskError } from '../../common/port/disk.ts';
 
 class LogClosed extends Error {}
@@ -20,6 +21,7 @@ export class LogSteps {
   /** The end of the last step in the queue. Undefined if the queue is empty. */
   #last: Promise<void> | undefined;
   #isTruncating = false;
+  #copies: ConcurrencyLimit | undefined;
 
   constructor(log: { readonly closed: boolean }) {
     this.#log = log;
@@ -44,6 +46,11 @@ export class LogSteps {
     } finally {
       this.#isTruncating = false;
     }
+  }
+
+  /** Compaction and repairs write `.cleaned` files with the same names. That takes long, so it is no step, and has its own queue. */
+  copyAlone<T>(work: () => Promise<T>): Promise<T> {
+    return (this.#copies ??= new ConcurrencyLimit(1)).run(work);
   }
 
   /** Waits for `work` within a step. Ends the step if the log was closed meanwhile, because another log may own the folder now. */

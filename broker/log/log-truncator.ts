@@ -20,6 +20,7 @@ import type { StoredPartition } from './stored-partition.ts';
 import {
   type LogResumption,
   rebuildProducers,
+  requireRebuild,
   restartLog,
   resumeLog,
   planTruncation,
@@ -79,6 +80,7 @@ export class LogTruncator {
     store.endOfTurn();
     if (log.closed || offset >= log.logEndOffset) return log.endEpochs();
     const plan = await planTruncation(log, offset);
+    if (log.producers.isInUse) await requireRebuild(log, plan.end);
     if (log.closed || store.isClosed) return;
     const ranges = keptRanges(reason, plan.end, log.logEndOffset);
     if (ranges.length > 0) await store.kept.keep(log, ranges);
@@ -235,10 +237,8 @@ export class LogTruncator {
       await work();
     } catch (error) {
       if (log.closed) throw error;
-      if (isOutOfFiles(error)) this.#store.goOffline(error);
+      if (isOutOfFiles(error) || error instanceof CorruptLogError) this.#store.goOffline(error);
       else if (error instanceof DiskError) this.#store.onWriteFailure(error);
-      // The replica must be copied again.
-      else if (error instanceof CorruptLogError) log.quarantine(error);
       throw error;
     }
   }

@@ -17,6 +17,7 @@ import { type FoundFolder, LogFolder } from './log-folder.ts';
 import { LogSteps } from './log-steps.ts';
 import { PendingBatches } from './pending-batches.ts';
 import { LogSnapshots } from './producers/log-snapshots.ts';
+import { Quarantine } from './quarantine.ts';
 import type { RemoteLog } from './read/read-result.ts';
 import { type TailCache, TailRanges } from './read/tail-cache.ts';
 import { AbortedRepair } from './recovery/aborted-repair.ts';
@@ -43,9 +44,6 @@ export interface PartitionLogState {
   readonly cleanedOffset?: number;
 }
 
-/** Maximum number of damaged positions that are kept per log. */
-const quarantinedMax = 64;
-
 export class PartitionLog {
   readonly partition: number;
   readonly topicId: TopicId;
@@ -59,9 +57,7 @@ export class PartitionLog {
   readonly steps: LogSteps = new LogSteps(this);
   readonly checkpoints: LogCheckpoints = new LogCheckpoints();
   readonly abortedRepair: AbortedRepair = new AbortedRepair(this);
-  readonly #quarantined = new Set<string>();
-  /** Damaged positions that reads have found, as `path@position`. They are reported, never truncated. */
-  readonly quarantined: ReadonlySet<string> = this.#quarantined;
+  readonly quarantined: Quarantine = new Quarantine();
   #topic: string;
   #config: LogConfig;
   #remote: RemoteLog | undefined;
@@ -73,7 +69,6 @@ export class PartitionLog {
   #cleaned: number;
   #truncations = 0;
   #segmentChanges = 0;
-  #isDamaged = false;
   #isClosed = false;
 
   constructor(options: PartitionLogOptions, state?: PartitionLogState) {
@@ -136,7 +131,7 @@ export class PartitionLog {
 
   /** True if other replicas may have the right bytes at a quarantined position. */
   get isDamaged(): boolean {
-    return this.#isDamaged;
+    return this.quarantined.size > 0 && this.quarantined.repairable.length > 0;
   }
 
   /** Number of truncations since the log was opened. If it changes, earlier positions in the log are invalid. */
@@ -243,12 +238,13 @@ export class PartitionLog {
     this.#isClosed = true;
   }
 
-  /** Records a damaged position. Returns true if it was not known yet. */
-  quarantine({ path, position, isAsSent }: CorruptLogError): boolean {
-    if (!isAsSent) this.#isDamaged = true;
-    const known = this.#quarantined.size;
-    if (known < quarantinedMax) this.#quarantined.add(`${path}@${position}`);
-    return this.#quarantined.size > known;
+  /** Records a damaged position, and begins its repair. Returns true if it was not known yet. */
+  quarantine(error: CorruptLogError): boolean {
+    // The directory may have moved since the read.
+    const baseOffset = Number(/(\d{20})\.[^/]+$/.exec(error.path)?.[1] ?? 0);
+    const isNew = this.quarantined.add(this.#segments[this.segmentIndexFor(baseOffset)]!, error);
+    if (isNew && !error.isAsSent) this.context.files.repairs?.onDamage(this);
+    return isNew;
   }
 
   /** Starts a leader epoch of this broker. An epoch without records needs a start offset too (KAFKA-7415). */

@@ -121,6 +121,16 @@ function derivedSnapshot({ producers, segments, hasRemoteRecords }: PartitionLog
   return { offset, entries };
 }
 
+/**
+ * Reads the batches that `rebuildProducers` will need. So damage fails the truncation before it begins, while the log can still be
+ * repaired. Rejects with DiskError and CorruptLogError.
+ */
+export async function requireRebuild(log: PartitionLog, end: Offset): Promise<void> {
+  const offset = snapshotOf(log, end, log.producers.emptyUntil)?.offset ?? log.segments[0]!.baseOffset;
+  const { damage } = await producersAt(log, end, { snapshot: { offset, entries: undefined } });
+  if (damage !== undefined) throw damage;
+}
+
 /** Rebuilds the producers of a truncated log. No batches may be placed meanwhile. Rejects with DiskError and CorruptLogError. */
 export async function rebuildProducers(log: PartitionLog, budget: WorkBudget): Promise<void> {
   const { producers, logEndOffset } = log;

@@ -46,8 +46,8 @@ export const supportedFeatures: readonly SupportedFeature[] = [
 ];
 
 /**
- * Level 1 serves Caudal's own APIs between brokers, level 2 also DescribeCompaction, level 3 also FillPartitions. Level 4 has detours.
- * It is never finalized, so nodes without it can always join.
+ * Level 1 serves Caudal's own APIs between brokers, level 2 also DescribeCompaction, level 3 also FillPartitions. Level 4 has detours,
+ * and level 5 ReadReplica. It is never finalized, so nodes without it can always join.
  */
 export const ownApisVersion = 'caudal.api.version';
 
@@ -81,7 +81,7 @@ export const minInsyncFeature = 'caudal.min.insync';
 /** The features in the registration of a broker. */
 export const registeredFeatures: readonly SupportedFeature[] = [
   ...supportedFeatures,
-  range(ownApisVersion, 0, 4),
+  range(ownApisVersion, 0, 5),
   range(foldVersion, 0, 1),
   range(undeleteVersion, 0, 1),
   range(remoteVersion, 0, 1),

@@ -4,6 +4,8 @@
 import { isTiered } from './rules/tiering-rules.ts';
 import type { ReadRange, ReadResult, RemoteLog } from '../../log/read/read-result.ts';
 import type { HostedTopic } from '../../host/replication/hosting/hosted-topics.ts';
+import type { IntactBatches, WantedOffsets } from '../../log/repair/batch-source.ts';
+import { readIntactObject } from './read/intact-objects.ts';
 import { ObjectEstimates, type ObjectEstimatesOptions } from './read/object-estimates.ts';
 import { RemoteReader, type RemoteReaderOptions } from './read/remote-reader.ts';
 
@@ -65,6 +67,10 @@ export class RemotePartition implements RemoteLog {
   /** Like `poll`, but it waits for the download. */
   read(range: ReadRange): Promise<ReadResult> {
     return this.reader.read(range);
+  }
+
+  readIntact(wanted: WantedOffsets): Promise<IntactBatches | undefined> {
+    return readIntactObject(this.options, wanted);
   }
 
   /**

@@ -52,6 +52,7 @@ export async function* batchesIn(
     boundaries: [segment.nextOffset],
     provenEnd: proofOfScan(segment),
     bufferBytes: readBytes,
+    isWhole: true,
   });
   for (;;) {
     const step = await scan.next();

@@ -4,7 +4,7 @@
 // Segments are cleaned in order, from the log's start. Each copy replaces its old segments before the next copy begins. So a
 // tombstone is removed only after the records that it deletes are gone for good.
 //
-// A log with damaged bytes is quarantined and skipped until a restart. A log with a batch that is too large to decompress is skipped
+// A log with damaged bytes is quarantined and skipped until its repair. A log with a batch that is too large to decompress is skipped
 // until the limit is raised. On a full disk the cleaning is retried. Every other disk error takes the disk offline.
 
 import type { Offset } from '../../../common/base/brand.ts';
@@ -122,7 +122,7 @@ export class LogCleaner {
     const done = new Set<StoredPartition>();
     let count = 0;
     for (let next = await this.#dirtiest(done); next !== undefined; next = await this.#dirtiest(done)) {
-      if (await this.#guarded(next, () => this.#clean(next!))) count++;
+      if (await this.#guarded(next, () => next!.log.steps.copyAlone(() => this.#clean(next!)))) count++;
       else done.add(next);
     }
     await this.writeMissingProofs();
@@ -150,8 +150,7 @@ export class LogCleaner {
     let bestRatio = 0;
     const { budget } = this.#options.store.context;
     for (const stored of this.#options.store.partitions()) {
-      const exceededBytes = this.#uncleanable.get(stored)?.exceededBytes ?? Infinity;
-      if (storedBytesMax(stored.log.config) > exceededBytes) this.#uncleanable.delete(stored);
+      if (this.#isCleanableAgain(stored)) this.#uncleanable.delete(stored);
       if (done.has(stored) || this.#uncleanable.has(stored) || !isCompacted(stored.log.config)) continue;
       if (budget.isSpent()) await budget.nextSlice();
       if (this.#mustStop) return undefined;
@@ -165,6 +164,12 @@ export class LogCleaner {
       bestRatio = range.dirtyRatio;
     }
     return best;
+  }
+
+  #isCleanableAgain(stored: StoredPartition): boolean {
+    const exceededBytes = this.#uncleanable.get(stored)?.exceededBytes;
+    if (exceededBytes === undefined) return stored.log.quarantined.size === 0;
+    return storedBytesMax(stored.log.config) > exceededBytes;
   }
 
   /** Rolls an overdue active segment, and reads the timestamps that the lags need. Returns false if the log is out of service. */
@@ -367,24 +372,7 @@ export class LogCleaner {
       else output.discard();
       throw error;
     }
-    const old = await this.#swap(inputs, output, pass);
-    store.deletions.addFiles(old, store.context.clock.wall() + log.config.fileDeleteDelayMs);
+    if (!(await swapSegments(store, log, inputs, output))) throw new CleaningAborted('the log has changed');
     return inputs.length;
-  }
-
-  async #swap(
-    inputs: readonly Segment[],
-    output: Segment,
-    { log }: CleaningPass,
-  ): Promise<readonly string[]> {
-    try {
-      const old = await swapSegments(log, inputs, output);
-      if (old !== undefined) return old;
-    } catch (error) {
-      // The swap is incomplete: the next start finishes or reverts it.
-      if (error instanceof DiskError && !log.closed) this.#options.store.goOffline(error);
-      throw error;
-    }
-    throw new CleaningAborted('the log has changed');
   }
 }

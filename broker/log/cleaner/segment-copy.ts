@@ -15,7 +15,6 @@ import {
   attribute,
   type BatchHeader,
   batchBaseOffset,
-  batchBytes,
   batchCodec,
   batchHeader,
   batchLastOffset,
@@ -31,34 +30,27 @@ import {
 } from '../../../common/protocol/record-batch.ts';
 import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import { storageLimits } from '../../limits.ts';
-import { indexedTimestamp } from '../segment/batch-headers.ts';
 import type { ScannedBatch } from '../segment/batch-scan.ts';
 import { proveSegment } from './missing-proofs.ts';
-import type { AppendedBatch, Segment } from '../segment/segment.ts';
+import type { Segment } from '../segment/segment.ts';
 import { deletionTime, emptied, recordStays, RecordsWriter, type RetentionRules } from './batch-retention.ts';
 import { batchesIn, type CleaningPass, eachRecord, opening, withRecords } from './cleaning-pass.ts';
 import type { CleanedTransactions } from './transactions.ts';
-import { gapBatch } from '../batch/empty-batches.ts';
+import { canFill, CopyWriter } from './copy-writer.ts';
 
 export interface CopyRules extends RetentionRules {
   readonly transactions: CleanedTransactions;
 }
 
-/** Size of the write buffer, in bytes. */
-const writeBytes = 256 << 10;
 const noBytes = new Uint8Array(0);
 
 export class SegmentCopy {
   readonly #output: Segment;
   readonly #rules: CopyRules;
   readonly #pass: CleaningPass;
-  #buffers: Uint8Array[] = [];
-  #batches: AppendedBatch[] = [];
-  #bytes = 0;
-  #nextOffset: number;
-  #leaderEpoch = -1;
+  readonly #writer: CopyWriter;
   /** The first `bytes` of the first input stay as they are, and are not copied yet. */
-  #deferred: { readonly segment: Segment; bytes: number; hasGap: boolean } | undefined;
+  #deferred: { readonly segment: Segment; bytes: number; nextOffset: number; hasGap: boolean } | undefined;
   /** True when the copy differs from the input. */
   changed = false;
 
@@ -67,13 +59,14 @@ export class SegmentCopy {
     this.#output = output;
     this.#rules = rules;
     this.#pass = pass;
-    this.#nextOffset = output.baseOffset;
+    this.#writer = new CopyWriter(output, rules.transactions, pass);
   }
 
   /** Copies `segment`. `isLast` marks the last input. Rejects with CorruptLogError, DiskError, CleaningAborted. */
   async add(segment: Segment, isLast: boolean): Promise<void> {
     await this.#copyDeferred();
-    if (segment.baseOffset === this.#output.baseOffset) this.#deferred = { segment, bytes: 0, hasGap: false };
+    if (segment.baseOffset === this.#output.baseOffset)
+      this.#deferred = { segment, bytes: 0, nextOffset: segment.baseOffset, hasGap: false };
     for await (const batch of batchesIn(segment, this.#pass)) {
       if (this.#rules.transactions.lacks(batch)) await this.#rules.transactions.load(batch);
       const ends = isLast && batch.position + batch.length === segment.size;
@@ -82,9 +75,9 @@ export class SegmentCopy {
       if (this.changed && this.#deferred !== undefined) await this.#copyDeferred();
       if (this.#deferred !== undefined) {
         this.#deferred.bytes += batch.length;
-        this.#deferred.hasGap ||= batchBaseOffset(batch.bytes, batch.start) > this.#nextOffset;
-        this.#nextOffset = batchLastOffset(batch.bytes, batch.start) + 1;
-      } else if (copy !== undefined) await this.#put(copy);
+        this.#deferred.hasGap ||= batchBaseOffset(batch.bytes, batch.start) > this.#deferred.nextOffset;
+        this.#deferred.nextOffset = batchLastOffset(batch.bytes, batch.start) + 1;
+      } else if (copy !== undefined) await this.#writer.put(copy);
     }
   }
 
@@ -92,24 +85,20 @@ export class SegmentCopy {
     const deferred = this.#deferred;
     this.#deferred = undefined;
     if (deferred === undefined || deferred.bytes === 0) return;
-    this.#nextOffset = this.#output.baseOffset;
     for await (const batch of batchesIn(deferred.segment, this.#pass)) {
       if (batch.position >= deferred.bytes) return;
-      await this.#put(this.#asItIs(batch));
+      await this.#writer.put(this.#asItIs(batch));
     }
   }
 
   /** Writes the remaining batches. Fills a gap up to `nextOffset`, the start of the next segment. */
   async finish(nextOffset: number): Promise<void> {
-    const missing = nextOffset - this.#nextOffset;
-    if (missing > 0 && missing <= 2 ** 31) {
+    if (canFill(this.#deferred?.nextOffset ?? this.#writer.nextOffset, nextOffset)) {
       this.changed = true;
       await this.#copyDeferred();
-      this.#gather(this.#withCrc(gapBatch(this.#nextOffset, nextOffset, this.#leaderEpoch)));
+      this.#writer.fillTo(nextOffset);
     }
-    this.#write();
-    this.#pass.pacer.check();
-    this.#output.proof.seal(nextOffset);
+    this.#writer.finish(nextOffset);
   }
 
   /** An input that stays as it is may lack its offset proof. */
@@ -261,41 +250,5 @@ export class SegmentCopy {
   #beginsEpoch({ bytes, start }: ScannedBatch): boolean {
     const before = this.#pass.log.epochs.epochFor((batchBaseOffset(bytes, start) - 1) as Offset);
     return (before ?? 0) !== batchLeaderEpoch(bytes, start);
-  }
-
-  async #put(bytes: Uint8Array): Promise<void> {
-    const batch = { bytes, start: 0, length: bytes.length };
-    if (this.#rules.transactions.lacks(batch)) await this.#rules.transactions.load(batch);
-    this.#gather(bytes);
-    if (this.#bytes < writeBytes) return;
-    this.#write();
-    if (this.#output.transactions.isDue) this.#output.transactions.write();
-    await this.#pass.pacer.rest();
-  }
-
-  #gather(bytes: Uint8Array): void {
-    const lastOffset = batchLastOffset(bytes, 0);
-    const { transactions } = this.#rules;
-    const isEmpty = batchRecordsCount(bytes, 0) === 0;
-    const maxTimestamp = indexedTimestamp(bytes, 0);
-    this.#buffers.push(bytes);
-    const followsGap = batchBaseOffset(bytes, 0) > this.#nextOffset;
-    // Without its marker, a consumer would also skip the next transactions of the producer.
-    const aborted = isEmpty ? undefined : transactions.abortedAt(batchProducerId(bytes, 0), lastOffset);
-    this.#batches.push({ length: batchBytes(bytes, 0), lastOffset, maxTimestamp, aborted, followsGap });
-    this.#bytes += bytes.length;
-    this.#nextOffset = lastOffset + 1;
-    this.#leaderEpoch = batchLeaderEpoch(bytes, 0);
-  }
-
-  #write(): void {
-    if (this.#bytes === 0) return;
-    this.#pass.pacer.check();
-    this.#output.append(this.#buffers, this.#batches, this.#pass.log.config.indexIntervalBytes);
-    this.#pass.counts.bytesWritten += this.#bytes;
-    this.#pass.pacer.spend(this.#bytes);
-    this.#buffers = [];
-    this.#batches = [];
-    this.#bytes = 0;
   }
 }

@@ -20,7 +20,7 @@ import {
 import { CorruptLogError } from '../corrupt-log.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { areIntact, type ScanOptions } from '../segment/batch-scan.ts';
+import { areIntact, isFollowedByHeader, type ScanOptions, trustedLengthMax } from '../segment/batch-scan.ts';
 import type { IndexEntry } from '../segment/index-file.ts';
 import { hasOffsetProof, provenEnd } from '../segment/proof-checks.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -203,6 +203,18 @@ async function gapError(
   return new CorruptLogError(segment.logPath, from, 'offsets descend, or a checksum does not match');
 }
 
+async function requireLength(
+  segment: Segment,
+  file: ScanOptions['file'],
+  position: number,
+  length: number,
+): Promise<void> {
+  const { truncations, size } = segment;
+  if ((await isFollowedByHeader(file, position + length, size)) || segment.truncations !== truncations)
+    return;
+  throw new CorruptLogError(segment.logPath, position, `a batch claims ${length} bytes`);
+}
+
 /** The first attempt compares the index entry with the bytes that it reads anyway. */
 async function readSegment(
   segment: Segment,
@@ -263,7 +275,10 @@ async function readSegment(
           throw new CorruptLogError(segment.logPath, position + sound, 'no batch that belongs here');
         if (span.start + batchHeaderBytes <= have) {
           if (exceeds(chunk.bytes, span.start, range)) return nothingRead;
-          want = Math.max(batchBytes(chunk.bytes, span.start) + batchHeaderBytes, readBytesMin);
+          const length = batchBytes(chunk.bytes, span.start);
+          if (length > trustedLengthMax)
+            await requireLength(segment, lease.file, position + span.start, length);
+          want = Math.max(length + batchHeaderBytes, readBytesMin);
         }
         if (span.start > 0) skipped = nextOffsetOf([chunk.bytes.subarray(0, span.start)]);
         position += span.start;
@@ -352,8 +367,19 @@ function assertNoHole(log: PartitionLog, segment: Segment, next: Segment, range:
   throw new CorruptLogError(segment.logPath, segment.size, missing);
 }
 
-/** Reads `range` from the segment files. Rejects with DiskError or CorruptLogError. */
-export async function readCold(
+/** Reads `range` from the segment files. Rejects with DiskError, or with a CorruptLogError whose position is quarantined. */
+export function readCold(
+  log: PartitionLog,
+  range: ReadRange,
+  dependencies: ColdReadDependencies,
+): Promise<ReadResult> {
+  return readSegments(log, range, dependencies).catch((error: unknown) => {
+    if (error instanceof CorruptLogError && !log.closed) log.quarantine(error);
+    throw error;
+  });
+}
+
+async function readSegments(
   log: PartitionLog,
   range: ReadRange,
   dependencies: ColdReadDependencies,

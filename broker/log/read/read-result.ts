@@ -3,6 +3,7 @@
 import { type Chunk, releaseChunks } from '../../../common/base/chunk.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
+import type { BatchSource } from '../repair/batch-source.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { FileRange } from '../../../common/port/file-ranges.ts';
 
@@ -101,6 +102,8 @@ export interface RemoteLog {
   isLoading(offset: number): boolean;
   /** Rejects with RemoteReadError. */
   read(range: ReadRange): Promise<ReadResult>;
+  /** For the repair of a segment. */
+  readonly readIntact: BatchSource;
 }
 
 const withoutUrl = (): RemoteReadError =>
@@ -113,4 +116,5 @@ export const noBucket: RemoteLog = {
   },
   isLoading: () => false,
   read: () => Promise.reject(withoutUrl()),
+  readIntact: async () => undefined,
 };

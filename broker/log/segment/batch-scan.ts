@@ -46,6 +46,8 @@ export interface ScanOptions {
   readonly confirmed?: { readonly position: number; readonly offset: number } | undefined;
   /** Gets the bytes of each read. Returns the position of the first batch with a wrong base offset, or their end. */
   readonly provenEnd?: ((bytes: Uint8Array, position: number) => Promise<number>) | undefined;
+  /** The last batch ends at `to`, because no write is torn. So a damaged length can be found before its memory is allocated. */
+  readonly isWhole?: boolean;
   readonly bufferBytes?: number;
   /** Memory to read into, instead of a new buffer. A batch that does not fit gets a larger buffer. */
   readonly buffer?: Uint8Array;
@@ -65,6 +67,21 @@ export function headerFault(
     return `offset ${batchBaseOffset(bytes, start)} follows ${minOffset - 1}`;
   if (batchLastOffsetDelta(bytes, start) < 0) return 'a negative offset delta';
   return undefined;
+}
+
+/** One flipped bit can make a batch claim the rest of its segment. A longer one is read only if `isFollowedByHeader`. */
+export const trustedLengthMax: number = 8 << 20;
+
+/** True if a batch can end at `position`: the batches end there, or a plausible header follows. Rejects with DiskError. */
+export async function isFollowedByHeader(
+  file: ScanOptions['file'],
+  position: number,
+  to: number,
+): Promise<boolean> {
+  if (position >= to) return position === to;
+  const header = new Uint8Array(batchHeaderBytes);
+  const have = await file.read(header, position);
+  return headerFault(header, 0, have, 0) === undefined && position + batchBytes(header, 0) <= to;
 }
 
 /** `bytes` are a batch that begins above `minOffset`, and the next header if there is one. */
@@ -122,6 +139,9 @@ export async function* scanBatches(options: ScanOptions): AsyncGenerator<Scanned
     if (at === 0) {
       if (have < want) return { kind: 'invalid', position, reason: 'the file ends inside a batch' };
       const length = have >= batchHeaderBytes ? batchBytes(buffer, 0) : batchHeaderBytes;
+      const isDoubtful = options.isWhole === true && length > trustedLengthMax;
+      if (isDoubtful && !(await isFollowedByHeader(file, position + length, to)))
+        return { kind: 'invalid', position, reason: `a batch claims ${length} bytes` };
       buffer = new Uint8Array(Math.max(length + batchHeaderBytes, buffer.length * 2));
     }
     position += at;

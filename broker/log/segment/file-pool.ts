@@ -2,6 +2,7 @@
 // recently used file without a lease is closed first. Synchronous callers use a file until their next await; asynchronous callers
 // take a lease.
 
+import type { TopicId } from '../../../common/base/brand.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { type Disk, DiskError, type DiskFile, isNoSpace } from '../../../common/port/disk.ts';
 import { dirtyAgain } from '../files/failed-sync.ts';
@@ -44,6 +45,13 @@ export interface UndatedSegment {
   storeLastWriteTime(): void;
 }
 
+/** Repairs the quarantined positions of logs. */
+export interface LogRepairs {
+  onDamage(log: { readonly topicId: TopicId; readonly partition: number }): void;
+  /** Resolves when the repair that the last report has begun has ended, or after a short time. Undefined without a report. */
+  untilTried(log: { readonly topicId: TopicId; readonly partition: number }): Promise<unknown> | undefined;
+}
+
 export class FilePool {
   /** With it, appends to these files count as verifications. A broker sets it after its recovery. */
   trust: TrustPorts | undefined;
@@ -54,6 +62,8 @@ export class FilePool {
   isClosed = false;
   /** Called once before the damaged indexes of a segment are rebuilt. */
   onDamagedIndex: ((logPath: string) => void) | undefined;
+  /** Undefined in tools, and until a broker has started. */
+  repairs: LogRepairs | undefined;
   /** While it returns false, a further file replaces another one. */
   mayGrow: () => boolean = () => true;
   readonly indexPages: IndexPages;

@@ -53,6 +53,7 @@ async function reportMismatch({ segment, offsets }: CheckedIndexes, offset: numb
     minOffset: segment.baseOffset,
     boundaries: [segment.nextOffset],
     bufferBytes: 65_536,
+    isWhole: true,
   });
   let step = await scan.next();
   while (step.done !== true && batchLastOffset(step.value.bytes, step.value.start) < offset)

@@ -3,6 +3,7 @@
 
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import { type Disk, DiskError } from '../../../common/port/disk.ts';
+import type { CorruptLogError } from '../corrupt-log.ts';
 import { type FilePool, syncAndRelease } from './file-pool.ts';
 
 export interface SegmentContext {
@@ -12,7 +13,11 @@ export interface SegmentContext {
   /** Changes when the folder is moved (`folder-moves.ts`). So no path may be kept across an `await`. */
   directory: string;
   /** Undefined until recovery has given the segments to their log. */
-  log?: { readonly closed: boolean; readonly config: { readonly indexIntervalBytes: number } };
+  log?: {
+    readonly closed: boolean;
+    readonly config: { readonly indexIntervalBytes: number };
+    quarantine(error: CorruptLogError): void;
+  };
   /** Places in the list of segments. The first abort of a segment and each removal clear this cache. */
   segmentsWithAborts?: readonly number[] | undefined;
 }

@@ -8,7 +8,7 @@ import type { Segment } from './segment.ts';
 
 /**
  * Yields the batches of `segment`, beginning with the one that has `offset` or a little before it. Throws
- * CorruptLogError at the first damaged batch, and DiskError.
+ * CorruptLogError at the first damaged batch, which it quarantines, and DiskError.
  */
 export async function* batchesFrom(
   { context: { files, crc32c } }: Pick<Segment, 'context'>,
@@ -28,6 +28,7 @@ export async function* batchesFrom(
     boundaries: [segment.nextOffset],
     provenEnd: proofOfScan(segment),
     bufferBytes: 65_536,
+    isWhole: true,
   });
   let step = await scan.next();
   // No earlier batch confirms the first one. If it ends below its entry, the batches before it must decide,
@@ -39,6 +40,8 @@ export async function* batchesFrom(
   }
   for (; step.done !== true; step = await scan.next()) yield step.value;
   // After a truncation, the file ends earlier than the scan expects, or has other batches there.
-  if (step.value.kind === 'invalid' && segment.truncations === truncations)
-    throw new CorruptLogError(segment.logPath, step.value.position, step.value.reason);
+  if (step.value.kind !== 'invalid' || segment.truncations !== truncations) return;
+  const error = new CorruptLogError(segment.logPath, step.value.position, step.value.reason);
+  segment.context.log?.quarantine(error);
+  throw error;
 }

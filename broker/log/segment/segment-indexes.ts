@@ -391,7 +391,12 @@ export class SegmentIndexes {
   async uncheckedEntryAt(offset: number): Promise<IndexEntry | undefined> {
     const cached = this.isComplete ? this.offsets.findCached('offset', offset + 1) : undefined;
     if (cached !== undefined && hasEnded(cached)) return cached.below;
-    return (await this.#lookUp(() => this.offsets.find('offset', offset + 1)))?.below;
+    return this.uncheckedEntryBelow('offset', offset + 1);
+  }
+
+  /** Returns the last entry of the offset index below `target`. The caller compares it with its batch. Rejects with DiskError. */
+  async uncheckedEntryBelow(column: keyof IndexEntry, target: number): Promise<IndexEntry | undefined> {
+    return (await this.#lookUp(() => this.offsets.find(column, target)))?.below;
   }
 
   /**

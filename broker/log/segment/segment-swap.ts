@@ -8,10 +8,12 @@
 //
 // In memory, the old segments are replaced in one turn. For a while the new one is then read under its `.swap` name.
 
-import type { Disk } from '../../../common/port/disk.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import { type Disk, DiskError } from '../../../common/port/disk.ts';
 import { batchBaseOffset, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { scanBatches } from './batch-scan.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import type { ScheduledDeletions } from '../scheduled-deletions.ts';
 import { type Segment, segmentBaseOffset, type SegmentContext, segmentName } from './segment.ts';
 
 /** Syncs the new segment and its indexes. This must happen before it gets its `.swap` name. Rejects with DiskError. */
@@ -21,14 +23,38 @@ export async function syncContent(output: Segment): Promise<void> {
   await output.indexes.sync();
 }
 
+/** The parts of `LogStore` that a swap uses. */
+interface SwappingStore {
+  readonly context: { readonly clock: Pick<Clock, 'wall'> };
+  readonly deletions: Pick<ScheduledDeletions, 'addFiles'>;
+  goOffline(error: Error): void;
+}
+
 /**
  * Replaces `inputs` by `output`, a `.cleaned` segment with the same offsets. Both must be durable (`syncContent`).
  *
- * Resolves with the names of the old files, to be unlinked later, once the new files are durable under their final names. If the
- * log has changed or is being truncated, `output` is discarded and the result is undefined. After a DiskError, the next start finishes or
- * reverts the swap.
+ * Resolves to true once the new files are durable under their final names. If the log has changed or is being truncated, `output` is
+ * discarded and the result is false. After a DiskError, the disk is offline, and the next start finishes or reverts the swap.
  */
 export async function swapSegments(
+  store: SwappingStore,
+  log: PartitionLog,
+  inputs: readonly Segment[],
+  output: Segment,
+): Promise<boolean> {
+  try {
+    const old = await renameFiles(log, inputs, output);
+    if (old !== undefined)
+      store.deletions.addFiles(old, store.context.clock.wall() + log.config.fileDeleteDelayMs);
+    return old !== undefined;
+  } catch (error) {
+    if (error instanceof DiskError && !log.closed) store.goOffline(error);
+    throw error;
+  }
+}
+
+/** Resolves with the names of the old files, to be unlinked later. */
+async function renameFiles(
   log: PartitionLog,
   inputs: readonly Segment[],
   output: Segment,

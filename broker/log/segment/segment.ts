@@ -130,6 +130,16 @@ export class Segment {
     }
   }
 
+  /** Writes the right bytes over damaged ones. The segment needs a sync then, and keeps its age. Throws DiskError. */
+  overwrite(batches: readonly Uint8Array[], position: number): void {
+    const file = this.context.files.use(this.logPath);
+    const modifiedMs = file.modifiedMs();
+    this.ranges.endTrust();
+    this.syncedBytes = Math.min(this.syncedBytes, position) - 1;
+    file.writeSync(batches, position);
+    file.setModifiedMs(modifiedMs);
+  }
+
   /** Truncates the file to `size` after an append that failed halfway. Throws DiskError. */
   undoAppend(size: number): void {
     this.context.files.use(this.logPath).truncate(size);

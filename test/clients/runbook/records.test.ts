@@ -139,15 +139,16 @@ scenario('Quarantined ranges', async (page) => {
   const fetched = await withWire(broker, (client) => client.fetchPartition('bad', { offset: 1 }));
   assert.equal(fetched.errorCode, errorCode.KAFKA_STORAGE_ERROR);
   await untilMetric(broker, /^caudal_quarantined_ranges\{topic="bad".* 1$/);
-  await eventually(async () => page.sees(await logOf(broker), 'read failed'));
-  page.sees(await logOf(broker), 'a checksum does not match');
-  page.sees(await logOf(broker), 'the log continues at offset N');
-  assert.match(await logOf(broker), /at offset 1; the log continues at offset 2\b/);
+  await eventually(async () => page.sees(await logOf(broker), 'damaged records cannot be repaired yet'));
+  page.sees(await logOf(broker), 'continuesAt');
+  assert.match(await logOf(broker), /firstOffset\W+1\W+continuesAt\W+2\b/);
   const words = { TOPIC: 'bad', P: 0, N: 2 };
   const consume = page.line(broker, 'caudal consume TOPIC --partition P --from offset:N', words);
   assert.equal(await succeed(broker, `${consume} --exit`), 'last\n');
   await page.run(broker, deleteRecords, words);
   assert.deepEqual(await valuesOf(broker, 'bad'), ['last']);
+  await eventually(async () => page.sees(await logOf(broker), 'damaged records are repaired'));
+  assert.doesNotMatch(await succeed(broker, 'caudal check metrics caudal_quarantined'), /topic="bad"/);
 });
 
 scenario('A log that is not compacted', async (page) => {
@@ -200,8 +201,6 @@ scenario('A log that is not compacted', async (page) => {
     words,
   );
   await quarantine.run(broker, deleteRecords, words);
-  await broker.stop();
-  await broker.start();
   await eventually(async () => assert.deepEqual(await valuesOf(broker, 'table'), ['a2', 'b', 'c']));
 });
 

@@ -137,7 +137,7 @@ test('readiness reports a start, corrupt data, a failed disk and a stop', {
   await client.append('kept', batchOf([record('before')]));
 
   const [log] = [...broker.storage.store.partitions()].map((stored) => stored.log);
-  log!.quarantine(new CorruptLogError('00.log', 17, 'a checksum does not match'));
+  log!.quarantine(new CorruptLogError('00.log', 17, 'a record is invalid', true));
   const quarantined = health.readiness().at(-1)!;
   assert.equal(quarantined.state, 'degraded');
   assert.match(quarantined.reason, /^some records cannot be read: kept-0$/);

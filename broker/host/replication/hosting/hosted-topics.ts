@@ -293,10 +293,8 @@ export class HostedTopics {
 
   /** Undefined if the replica is not damaged. */
   #damageOf(topic: HostedTopic, index: number): ReplicaDamage | undefined {
-    const log = topic.replicas[index]?.stored.log;
-    const isDamaged = log?.isDamaged ?? this.#isUnopened(topic, index);
-    if (!isDamaged) return undefined;
-    return damageOf(topic.image.partitions[index]!, this.#options.brokerId, log !== undefined);
+    if (!this.#isUnopened(topic, index)) return undefined;
+    return damageOf(topic.image.partitions[index]!, this.#options.brokerId, false);
   }
 
   #renew(topic: HostedTopic, index: number): void {

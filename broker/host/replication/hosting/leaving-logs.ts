@@ -48,8 +48,7 @@ export class LeavingLogs {
     const { stored } = replica;
     const onDropped = this.#begin(stored.log, onLeft);
     this.#roles.end(replica);
-    // A damaged copy stays as a stray folder: the others may be damaged too, in other places.
-    const drop = (): void => this.#options.store.drop(stored, reason, onDropped, stored.log.isDamaged);
+    const drop = (): void => this.#options.store.drop(stored, reason, onDropped);
     this.#work.run(drop, stored.log.segments.length);
   }
 

@@ -37,14 +37,14 @@ export function followerTags(
 ): UnknownTag[] | undefined {
   const {
     uploadedTags,
-    stored: { compactionEnd, highWatermark, log },
+    stored: { compactionEnd, highWatermark },
   } = leader;
   if (readBytes === 0) return uploadedTags;
   const tags = fetchOffset < compactionEnd ? withCompactionEnd(uploadedTags, compactionEnd) : uploadedTags;
   // A follower in sync sees each producer when the leader does.
   if (fetchOffset >= highWatermark) return tags;
-  // The state of the producers may be incomplete: after damage, and while a former leader truncates its log.
-  if (log.isDamaged || leader.hasEnded) return tags;
+  // The state of the producers may be incomplete while a former leader truncates its log.
+  if (leader.hasEnded) return tags;
   const { end, tag } = producersOf(leader);
   // So the field at most doubles a response. Fewer bytes of records bring back few producers.
   return fetchOffset < end && tag.bytes.length <= readBytes ? [...(tags ?? []), tag] : tags;

@@ -24,6 +24,7 @@ import {
   type ReadResult,
   releaseRead,
 } from '../../../log/read/read-result.ts';
+import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { SequentialReads } from '../../../log/read/sequential-reads.ts';
 import type { ChunkPool } from '../../../../common/base/chunk.ts';
@@ -114,7 +115,17 @@ export class ReadPath {
     return known instanceof Promise ? known.then((read) => read ?? this.#cold(log, range)) : known;
   }
 
+  /** A reader that finds damage waits briefly for its repair. */
   #cold(log: PartitionLog, range: ReadRange): Promise<ReadResult> {
+    return this.#fromFile(log, range).catch(async (error: unknown) => {
+      if (!(error instanceof CorruptLogError) || log.closed) throw error;
+      await log.context.files.repairs?.untilTried(log);
+      if (log.quarantined.has(error)) throw error;
+      return this.#fromFile(log, range);
+    });
+  }
+
+  #fromFile(log: PartitionLog, range: ReadRange): Promise<ReadResult> {
     // The log may be closed while a read is queued.
     return this.#limit.run(async () => {
       if (log.closed) return nothingRead;

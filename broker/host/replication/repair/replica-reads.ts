@@ -1,0 +1,95 @@
+// Both sides of ReadReplica: a broker asks the other replicas for the batches that its disk has damaged.
+
+import type { BrokerId } from '../../../../common/base/brand.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  readReplicaApi,
+  type ReadReplicaRequest,
+  type ReadReplicaResponse,
+  readReplicaResponse,
+} from '../../../../common/protocol/generated/read-replica.ts';
+import { brokerStateOf } from '../../../core/metadata/brokers.ts';
+import { CorruptLogError } from '../../../log/corrupt-log.ts';
+import type { PartitionIdentity } from '../../../log/log-store.ts';
+import { type BatchSource, type IntactBatches, unknownCompaction } from '../../../log/repair/batch-source.ts';
+import { readIntactBatches } from '../../../log/repair/intact-batches.ts';
+import { SegmentChanged } from '../../../log/repair/segment-scan.ts';
+import type { BrokerCalls } from '../../broker-calls.ts';
+import type { HostedTopic } from '../hosting/hosted-topics.ts';
+import type { ReplicaManager } from '../replica-manager.ts';
+import { isUnchecked, lossEpochOf } from '../replica-removals.ts';
+
+export interface SourceOptions {
+  readonly brokerId: BrokerId;
+  readonly replicas: ReplicaManager;
+  readonly calls: BrokerCalls;
+}
+
+/** The level of `caudal.api.version` that has ReadReplica. */
+const apiLevel = 5;
+
+/** False for a log that is leaving, or that may have removed records before a loss. Its gaps and its start then prove nothing. */
+function isCurrent(topic: HostedTopic | undefined, partition: number): boolean {
+  const replica = topic?.replicas[partition];
+  return replica !== undefined && !isUnchecked(replica, lossEpochOf(topic!.image.partitions[partition]!));
+}
+
+/** Undefined if this broker has no log of the partition, or cannot read it now. */
+async function readHere(
+  replicas: ReplicaManager,
+  request: ReadReplicaRequest,
+): Promise<IntactBatches | undefined> {
+  const { topicId, partition } = request;
+  const stored = replicas.store.byTopicId(topicId, partition);
+  if (stored === undefined) return undefined;
+  try {
+    const read = await readIntactBatches(stored, request);
+    if (isCurrent(replicas.storedTopic(topicId), partition)) return read;
+    const compactionEnd = request.startOffset < read.compactionEnd ? unknownCompaction : 0;
+    return { ...read, logStartOffset: 0, compactionEnd };
+  } catch (error) {
+    if (error instanceof CorruptLogError) stored.log.quarantine(error);
+    else if (!(error instanceof DiskError || error instanceof SegmentChanged)) throw error;
+    return undefined;
+  }
+}
+
+export async function readReplica(
+  replicas: ReplicaManager,
+  request: ReadReplicaRequest,
+): Promise<ReadReplicaResponse> {
+  const read = await readHere(replicas, request);
+  if (read === undefined) return readReplicaResponse({ errorCode: errorCode.REPLICA_NOT_AVAILABLE });
+  return readReplicaResponse({ ...read, batches: read.batches.map((bytes) => ({ bytes })) });
+}
+
+/**
+ * The sources for one attempt, the nearest first. The page cache of this broker may have what its device has lost. A broker that does not
+ * answer is asked only once.
+ */
+export function replicaSources(
+  { brokerId, replicas, calls }: SourceOptions,
+  { topicId, partition }: PartitionIdentity,
+): BatchSource[] {
+  const { isr = [], replicas: all = [] } = replicas.storedTopic(topicId)?.image.partitions[partition] ?? {};
+  // A broker that the partition has just left may still have its log.
+  const active = [...replicas.brokers.keys()].filter(
+    (id) => brokerStateOf(replicas.brokers, id) === 'active',
+  );
+  const others = [...new Set([...isr, ...all, ...active])].filter(
+    (id) => id !== brokerId && !calls.lacksOwnApis(id, apiLevel),
+  );
+  const sourceOf = (id: BrokerId): BatchSource => {
+    let isSilent = false;
+    return async (wanted) => {
+      const response = isSilent
+        ? undefined
+        : await calls.askOther(id, readReplicaApi, { ...wanted, topicId, partition });
+      isSilent = response === undefined;
+      if (response?.errorCode !== errorCode.NONE) return undefined;
+      return { ...response, batches: response.batches.map(({ bytes }) => new Uint8Array(bytes)) };
+    };
+  };
+  return [(wanted) => readHere(replicas, { ...wanted, topicId, partition }), ...others.map(sourceOf)];
+}

@@ -1,0 +1,146 @@
+// Repairs damage whose batches do not fit in place: replicas compact on their own, and a file may have lost its end. It copies the
+// segment with the batches of other replicas in the damaged ranges, and swaps the copy in as compaction does.
+//
+// The source may have compacted more than this log, or less:
+//
+//   More   The log then counts as compacted that far, as after a copy from a leader.
+//   Less   Old records return. So the segment counts as dirty again, and no replica removes a tombstone until it is compacted.
+//          The source empties aborted batches, because this log may have no note of their abort.
+
+import type { Offset } from '../../../common/base/brand.ts';
+import { CopyWriter } from '../cleaner/copy-writer.ts';
+import type { Pacer } from '../cleaner/pacer.ts';
+import { CleanedTransactions } from '../cleaner/transactions.ts';
+import { CorruptLogError } from '../corrupt-log.ts';
+import { removeSnapshotsInTransactions } from '../producers/snapshot-rules.ts';
+import { Segment } from '../segment/segment.ts';
+import { swapSegments, syncContent } from '../segment/segment-swap.ts';
+import { type DamagedRange, isDamagedRange } from './damage-scan.ts';
+import { unknownCompaction } from './batch-source.ts';
+import { acceptedPart } from './intact-batches.ts';
+import type { SegmentRepair } from './segment-patch.ts';
+import { scanSegment, watchSegment } from './segment-scan.ts';
+
+export interface SegmentRewrite extends SegmentRepair {
+  readonly pacer: Pacer;
+  /** Runs a checkpoint of everything written so far. */
+  readonly checkpoint: () => Promise<void>;
+}
+
+/** An index has 31 bits for a position. */
+const segmentBytesMax = 2 ** 31 - 1;
+
+/**
+ * Calls `put` for the batches of a range. Each source gives what it has, and deleted records need none. Resolves to the highest
+ * `compactionEnd` of these sources, or to undefined if an offset is missing.
+ */
+async function fill(
+  { stored, segment, sources }: SegmentRepair,
+  { start, end }: DamagedRange,
+  put: (batch: Uint8Array) => Promise<void> | void,
+): Promise<number | undefined> {
+  const { log } = stored;
+  const requireSame = watchSegment(log, segment);
+  let compactionEnd = 0;
+  for (let offset = start.offset; offset < end.offset; ) {
+    const room = { startOffset: offset, endOffset: end.offset };
+    let deletedEnd: number = log.localStartOffset;
+    for (const source of sources) {
+      const answer = await source({ ...room, dropsAborted: offset < stored.compactionEnd });
+      requireSame();
+      if (answer === undefined || answer.compactionEnd === unknownCompaction) continue;
+      deletedEnd = Math.max(deletedEnd, answer.logStartOffset);
+      const { batches, endOffset } = acceptedPart(log, answer, room);
+      if (endOffset === offset) continue;
+      for (const batch of batches) await put(batch);
+      if (offset < answer.compactionEnd) compactionEnd = Math.max(compactionEnd, answer.compactionEnd);
+      offset = endOffset;
+      break;
+    }
+    if (offset > room.startOffset) continue;
+    if (deletedEnd <= offset) return undefined;
+    offset = deletedEnd;
+  }
+  return compactionEnd;
+}
+
+interface Copy {
+  readonly ranges: DamagedRange[];
+  compactionEnd: number;
+}
+
+/** Rejects with CorruptLogError at a range that no source has. */
+async function copyInto(output: Segment, rewrite: SegmentRewrite): Promise<Copy> {
+  const { stored, segment, pacer } = rewrite;
+  const { log } = stored;
+  const nextBaseOffset = log.segments[log.segments.indexOf(segment) + 1]!.baseOffset;
+  const counts = { bytesRead: 0, bytesWritten: 0, recordsRead: 0, recordsRemoved: 0 };
+  const writer = new CopyWriter(output, new CleanedTransactions(log), { log, pacer, counts });
+  const copy: Copy = { ranges: [], compactionEnd: 0 };
+  for await (const step of scanSegment(log, segment)) {
+    if (!isDamagedRange(step)) {
+      await writer.put(step.bytes.slice(step.start, step.start + step.length));
+      continue;
+    }
+    const compactionEnd = await fill(rewrite, step, (batch) => writer.put(batch));
+    if (compactionEnd === undefined || output.size > segmentBytesMax)
+      throw new CorruptLogError(segment.logPath, step.start.position, step.reason);
+    copy.ranges.push(step);
+    copy.compactionEnd = Math.max(copy.compactionEnd, compactionEnd);
+  }
+  writer.fillTo(nextBaseOffset);
+  writer.finish(nextBaseOffset);
+  output.inheritAge([segment]);
+  await syncContent(output);
+  return copy;
+}
+
+/** A recovery scans no rewritten segment, and must know how far the log is compacted. Resolves to false if the checkpoint lacks that. */
+async function prepareSwap(
+  { store, stored, segment, checkpoint }: SegmentRewrite,
+  copy: Copy,
+): Promise<boolean> {
+  const { log } = stored;
+  stored.raiseCompactionEnd(copy.compactionEnd);
+  stored.beginCleaning(Math.min(copy.compactionEnd, stored.highWatermark, log.logEndOffset));
+  await checkpoint();
+  const { cleanedOffset = 0, compactionEnd = 0 } = log.checkpoints.durable?.point ?? {};
+  const isStored = cleanedOffset <= segment.baseOffset && compactionEnd >= copy.compactionEnd;
+  if (!isStored || log.checkpoints.recoverySegment <= segment.baseOffset) return false;
+  // The source may have removed markers.
+  const end = Math.min(copy.compactionEnd, copy.ranges.at(-1)?.end.offset ?? 0);
+  return removeSnapshotsInTransactions(log, end, store.context.budget);
+}
+
+async function copyAndSwap(rewrite: SegmentRewrite): Promise<void> {
+  const { store, stored, segment } = rewrite;
+  const { log } = stored;
+  const requireSame = watchSegment(log, segment);
+  requireSame();
+  store.endOfTurn();
+  if (segment === log.active && !log.roll()) return;
+  log.onCleaned(Math.min(log.cleanedOffset, segment.baseOffset) as Offset);
+  const output = Segment.cleaned(log.context, segment.baseOffset);
+  let copy: Copy;
+  try {
+    copy = await copyInto(output, rewrite);
+    const isPrepared = await prepareSwap(rewrite, copy);
+    requireSame();
+    if (!isPrepared) return output.discard();
+  } catch (error) {
+    if (log.closed) output.leave();
+    else output.discard();
+    throw error;
+  }
+  if (await swapSegments(store, log, [segment], output)) copy.ranges.forEach(rewrite.onRepaired);
+}
+
+/**
+ * Replaces the segment, if the sources have all of the `known` ranges. Rejects with SegmentChanged, CleaningAborted, DiskError, and with
+ * CorruptLogError at other damage that remains.
+ */
+export async function rewriteSegment(rewrite: SegmentRewrite, known: readonly DamagedRange[]): Promise<void> {
+  // Otherwise each attempt would copy the segment in vain.
+  for (const range of known) if ((await fill(rewrite, range, () => {})) === undefined) return;
+  await rewrite.stored.log.steps.copyAlone(() => copyAndSwap(rewrite));
+}

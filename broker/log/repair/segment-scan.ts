@@ -1,0 +1,124 @@
+// Scans a segment of an open log past its damage (`damage-scan.ts`). The log tells what no checksum covers: the leader epoch of each
+// batch, the offsets around each gap, and the end of the segment.
+
+import type { Offset } from '../../../common/base/brand.ts';
+import {
+  batchLastOffset,
+  batchLeaderEpoch,
+  batchRecordsCount,
+} from '../../../common/protocol/record-batch.ts';
+import { isCompacted } from '../log-config.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import type { ScannedBatch } from '../segment/batch-scan.ts';
+import type { IndexEntry } from '../segment/index-file.ts';
+import { proofOfScan } from '../segment/proof-checks.ts';
+import type { Segment } from '../segment/segment.ts';
+import {
+  type DamagedRange,
+  type DamageScanOptions,
+  type FileMark,
+  intactAt,
+  isDamagedRange,
+  scanPastDamage,
+  withoutReadErrors,
+} from './damage-scan.ts';
+
+/** The segment was removed or truncated, or its log was closed. */
+export class SegmentChanged extends Error {
+  override readonly name = 'SegmentChanged';
+}
+
+export interface SegmentScanOptions {
+  /** The scan begins at an indexed batch before this offset, or before this position (`value`). Default: at the first byte. */
+  readonly before?: readonly [column: keyof IndexEntry, target: number];
+  /** Reads from the device, and not from the page cache. */
+  readonly isUncached?: boolean;
+}
+
+/** False if the log knows another leader epoch for the batch. An empty batch of compaction may have that of the batch before it. */
+export function hasEpochOf(log: PartitionLog, bytes: Uint8Array, start: number): boolean {
+  const known = log.epochs.epochFor(batchLastOffset(bytes, start) as Offset);
+  const epoch = batchLeaderEpoch(bytes, start);
+  if (known === undefined || epoch === known || epoch === -1) return true;
+  return batchRecordsCount(bytes, start) === 0 && 0 <= epoch && epoch < known;
+}
+
+/** Returns a function that throws SegmentChanged if positions in the segment are no longer valid. Call it after each `await`. */
+export function watchSegment(log: PartitionLog, segment: Segment): () => void {
+  const { truncations } = log;
+  return () => {
+    if (segment.removed || !log.isAt(truncations)) throw new SegmentChanged();
+  };
+}
+
+/** An index entry is used only if an intact batch confirms it. */
+async function startOf(
+  segment: Segment,
+  [column, target]: NonNullable<SegmentScanOptions['before']>,
+  options: DamageScanOptions,
+): Promise<FileMark> {
+  let entry = await segment.indexes.uncheckedEntryBelow(column, target);
+  for (let back = 1; entry !== undefined; back *= 2) {
+    const { value: position } = entry;
+    const offset = await intactAt({ position, offset: segment.baseOffset }, options);
+    const isBefore = column === 'offset' || position < target;
+    if (offset !== undefined && offset <= entry.offset && isBefore) return { position, offset };
+    entry = await segment.indexes.uncheckedEntryBelow('offset', entry.offset + 1 - back);
+  }
+  return options.start;
+}
+
+/** Leaves out the gaps on both sides of a range. Another replica may have damaged batches there, which this one does not need. */
+async function withoutGaps(segment: Segment, { start, end, reason }: DamagedRange): Promise<DamagedRange> {
+  const gaps = (await segment.proof.read(start.position, end.position)) ?? [];
+  // The proof has the low 32 bits of each offset.
+  const before = gaps.find(
+    ({ position, endBefore }) => position === start.position && endBefore === (start.offset | 0),
+  );
+  const after = gaps.find(
+    ({ position, baseOffset }) => position === end.position && baseOffset === (end.offset | 0),
+  );
+  const from = start.offset + (before === undefined ? 0 : (before.baseOffset - before.endBefore) >>> 0);
+  const to = end.offset - (after === undefined ? 0 : (after.baseOffset - after.endBefore) >>> 0);
+  if (from >= to) return { start, end, reason };
+  return { start: { ...start, offset: from }, end: { ...end, offset: to }, reason };
+}
+
+/**
+ * Yields the batches and the damaged ranges of the bytes that the segment has now. The next step may overwrite the bytes of a batch.
+ * Rejects with SegmentChanged and DiskError.
+ */
+export async function* scanSegment(
+  log: PartitionLog,
+  segment: Segment,
+  { before, isUncached = false }: SegmentScanOptions = {},
+): AsyncGenerator<ScannedBatch | DamagedRange, void, undefined> {
+  const requireSame = watchSegment(log, segment);
+  requireSame();
+  const end = { position: segment.size, offset: segment.nextOffset };
+  using lease = segment.size > 0 ? log.context.files.lease(segment.logPath) : undefined;
+  const options: DamageScanOptions = {
+    file: withoutReadErrors(async (into, position) => {
+      const count = await lease!.file[isUncached ? 'readUncached' : 'read'](into, position);
+      requireSame();
+      return count;
+    }),
+    crc32c: log.context.crc32c,
+    provenEnd: proofOfScan(segment),
+    faultOf: (bytes, start) => (hasEpochOf(log, bytes, start) ? undefined : 'the leader epoch is wrong'),
+    start: { position: 0, offset: segment.baseOffset },
+    end,
+  };
+  const start = before === undefined ? options.start : await startOf(segment, before, options);
+  let nextOffset = start.offset;
+  for await (const step of scanPastDamage({ ...options, start })) {
+    nextOffset = isDamagedRange(step) ? step.end.offset : batchLastOffset(step.bytes, step.start) + 1;
+    const found = isDamagedRange(step) ? await withoutGaps(segment, step) : step;
+    requireSame();
+    yield found;
+  }
+  requireSame();
+  // Only compaction leaves a gap between two segments. Otherwise a file is missing or truncated.
+  if (Math.max(nextOffset, log.localStartOffset) < end.offset && !isCompacted(log.config))
+    yield { start: { ...end, offset: nextOffset }, end, reason: 'records are missing' };
+}

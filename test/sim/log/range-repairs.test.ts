@@ -1,0 +1,342 @@
+// Repairs of one log from another one: damage in each byte, replicas that have compacted differently, other histories, and power cuts.
+
+import { strict as assert } from 'node:assert';
+import { test } from 'node:test';
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import { Pacer } from '../../../broker/log/cleaner/pacer.ts';
+import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
+import { abortedBetween } from '../../../broker/log/read/aborted-lookup.ts';
+import { type BatchSource, unknownCompaction } from '../../../broker/log/repair/batch-source.ts';
+import { type DamagedRange, isDamagedRange } from '../../../broker/log/repair/damage-scan.ts';
+import { readIntactBatches } from '../../../broker/log/repair/intact-batches.ts';
+import { patchNear } from '../../../broker/log/repair/segment-patch.ts';
+import { rewriteSegment } from '../../../broker/log/repair/segment-rewrite.ts';
+import { scanSegment } from '../../../broker/log/repair/segment-scan.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { unlimitedBudget } from '../../../common/port/turn-budget.ts';
+import {
+  attribute,
+  batchLastOffset,
+  isControlBatch,
+  isTransactionalBatch,
+  placeBatch,
+} from '../../../common/protocol/record-batch.ts';
+import { encodeMarker } from '../../../common/protocol/transaction-marker.ts';
+import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
+import { CompactionFixture, type CompactionOptions, recordsOfBatch } from './compaction-fixture.ts';
+
+type Replica = CompactionFixture;
+
+const plain: CompactionOptions = { config: { cleanupPolicy: ['delete'], indexIntervalBytes: 100 } };
+const keyed = (word: string) => {
+  const [key, value] = word.split('=');
+  return record(value ?? null, { key: Buffer.from(key!), timestamp: 1000 });
+};
+
+/** Each word is a batch of records `key=value,key=value`. `T:` marks one of a transaction, `abort` ends that, and `|` rolls. */
+async function replicaOf(script: string, options?: CompactionOptions): Promise<Replica> {
+  const replica = await CompactionFixture.open(options);
+  const producer = { producerId: 7, producerEpoch: 0 };
+  for (const word of script.split(' ')) {
+    const fields = word.startsWith('T:')
+      ? { ...producer, attributes: attribute.transactional, baseSequence: 0 }
+      : {};
+    if (word === '|') replica.log.roll();
+    else if (word === 'abort')
+      await replica.append(encodeMarker({ kind: 'abort', ...producer, coordinatorEpoch: 0 }, 1000, crc32c));
+    else await replica.append(batchOf(word.replace('T:', '').split(',').map(keyed), fields));
+  }
+  return replica;
+}
+
+const positionOf = (replica: Replica, batch: number): number =>
+  replica
+    .batches()
+    .slice(0, batch)
+    .reduce((sum, { length }) => sum + length, 0);
+
+/** Changes bytes of the first segment. */
+function damage({ log }: Replica, position: number, length = 1, change = (byte: number) => byte ^ 4): void {
+  const file = log.context.files.use(log.segments[0]!.logPath);
+  const bytes = new Uint8Array(length);
+  file.readSync(bytes, position);
+  file.writeSync([bytes.map(change)], position);
+}
+
+const zero = (): number => 0;
+
+async function damageIn({ log }: Replica): Promise<DamagedRange[]> {
+  const ranges: DamagedRange[] = [];
+  for (const segment of log.segments)
+    for await (const step of scanSegment(log, segment)) if (isDamagedRange(step)) ranges.push(step);
+  return ranges;
+}
+
+/** One attempt for the first segment. Resolves to the way of the repair. */
+async function repair(replica: Replica, ...others: (Replica | BatchSource)[]): Promise<string> {
+  const { stored, opened, clock } = replica;
+  const segment = stored.log.segments[0]!;
+  const pause = async (): Promise<void> => {};
+  const pacer = new Pacer({
+    clock,
+    budget: unlimitedBudget,
+    pause,
+    bytesPerSecond: () => 1e300,
+    isAborted: () => false,
+  });
+  const sources = others.map(
+    (other): BatchSource =>
+      typeof other === 'function' ? other : (wanted) => readIntactBatches(other.stored, wanted),
+  );
+  const checkpoint = (): Promise<void> => opened.checkpointer.run();
+  const rewrite = { store: opened.store, stored, segment, sources, pacer, checkpoint, onRepaired() {} };
+  const left = await patchNear(rewrite, 0);
+  if (left.length === 0) return 'in place';
+  await rewriteSegment(rewrite, left);
+  return segment.removed ? 'swapped' : 'not repaired';
+}
+
+/** What a consumer with read_committed gets. */
+async function contentOf(replica: Replica): Promise<string> {
+  assert.deepEqual(await damageIn(replica), []);
+  const aborted = await abortedBetween(replica.log, 0, Infinity);
+  const words: string[] = [];
+  for (const batch of replica.batches().filter((one) => !isControlBatch(one, 0)))
+    for (const { offset, key, value } of await recordsOfBatch(batch))
+      if (
+        !isTransactionalBatch(batch, 0) ||
+        !aborted.some((one) => one.firstOffset <= offset && offset <= one.lastOffset)
+      )
+        words.push(`${Buffer.from(key!).toString()}=${Buffer.from(value ?? []).toString()}`);
+  return words.join(' ');
+}
+
+test('a flipped bit in any byte is found, and repaired in place', async () => {
+  const script = 'a=1 b=2,c=3 d=4 e=5';
+  const [replica, source] = [await replicaOf(script, plain), await replicaOf(script, plain)];
+  for (let position = 0; position < replica.log.size; position++)
+    for (const bit of [1, 128]) {
+      damage(replica, position, 1, (byte) => byte ^ bit);
+      assert.equal((await damageIn(replica)).length, 1, `byte ${position}`);
+      assert.equal(await repair(replica, source), 'in place', `byte ${position}`);
+      assert.deepEqual(replica.batches(), source.batches(), `byte ${position}`);
+    }
+});
+
+test('two replicas repair each other, although each has lost the headers of adjacent batches', async () => {
+  const script = 'a=0 a=1 a=2 a=3 a=4 a=5 a=6';
+  const [one, other] = [await replicaOf(script, plain), await replicaOf(script, plain)];
+  const intact = one.batches();
+  const { length } = intact[0]!;
+  damage(one, length + 30, 2 * length - 30, zero);
+  damage(other, 3 * length, length, zero);
+  damage(other, 0, 20, zero);
+  assert.equal(await repair(one, other), 'in place');
+  assert.equal(await repair(other, one), 'in place');
+  assert.deepEqual([one.batches(), other.batches()], [intact, intact]);
+});
+
+test('one range gets its batches from two sources', async () => {
+  const replicas = await Promise.all([1, 2, 3].map(() => replicaOf('a=0 a=1 a=2 a=3', plain)));
+  const [replica, one, other] = replicas as [Replica, Replica, Replica];
+  const { length } = replica.batches()[0]!;
+  damage(replica, length, 2 * length, zero);
+  damage(one, length + 65);
+  damage(other, 2 * length + 65);
+  assert.equal(await repair(replica, one), 'not repaired');
+  assert.equal(await repair(replica, one, other), 'in place');
+  assert.equal(await contentOf(replica), 'a=0 a=1 a=2 a=3');
+});
+
+test('a batch of another leader epoch at the same offset is not taken', async () => {
+  const [replica, source] = [await replicaOf('a=1 b=2', plain), await replicaOf('a=1', plain)];
+  source.opened.store.append(source.stored, batchOf([keyed('b=9')]), undefined, 1 as LeaderEpoch);
+  source.opened.store.endOfTurn();
+  damage(replica, replica.log.size - 1);
+  assert.equal(await repair(replica, source), 'not repaired');
+});
+
+test('a source that ends before the range, or sends a damaged batch, repairs nothing', async () => {
+  const [replica, short, whole] = await Promise.all(
+    ['a=1 b=2', 'a=1', 'a=1 b=2'].map((one) => replicaOf(one, plain)),
+  );
+  const garbling: BatchSource = async (wanted) => {
+    const read = await readIntactBatches(whole!.stored, wanted);
+    return { ...read, batches: read.batches.map((batch) => batch.with(-1, 99)) };
+  };
+  damage(replica!, replica!.log.size - 1);
+  assert.equal(await repair(replica!, short!, garbling), 'not repaired');
+});
+
+test('a batch inside of a record is not taken for the end of the damage', async () => {
+  const inner = batchOf([keyed('b=forged')]);
+  placeBatch(inner, 0, 1, 0);
+  const replica = await replicaOf('a=1', plain);
+  await replica.append(batchOf([record(inner)]));
+  await replica.append(batchOf([keyed('c=3')]));
+  damage(replica, positionOf(replica, 1), 20, zero);
+  const ranges = await damageIn(replica);
+  assert.deepEqual(
+    ranges.map(({ start, end }) => [start.offset, end.offset]),
+    [[1, 2]],
+  );
+});
+
+test('a damaged length allocates no memory for the bytes that it claims', async () => {
+  const replica = await replicaOf('a=1', {
+    config: { ...plain.config, segmentBytes: 1 << 30, flushMode: 'replicated' },
+  });
+  for (let count = 0; count < 40; count++) await replica.append(batchOfBytes(250_000));
+  damage(replica, 9, 1, () => 0x90);
+  const file = replica.log.context.files.use(replica.log.active.logPath);
+  const read = file.read.bind(file);
+  let longest = 0;
+  file.read = (into, position) => {
+    longest = Math.max(longest, into.length);
+    return read(into, position);
+  };
+  assert.equal((await damageIn(replica)).length, 1);
+  await assert.rejects(replica.cold(0, 1_000), CorruptLogError);
+  assert.ok(longest < 1 << 20, `${longest} bytes were read at once`);
+});
+
+test('a page that the device cannot read is written again', async () => {
+  const [replica, source] = [await replicaOf('a=1', plain), await replicaOf('a=1', plain)];
+  const batch = batchOfBytes(1_000);
+  for (const one of [replica, source])
+    for (let count = 0; count < 12; count++) await one.append(batch.slice());
+  const file = replica.log.context.files.use(replica.log.active.logPath);
+  const [read, writeSync] = [file.read.bind(file), file.writeSync.bind(file)];
+  let isBad = true;
+  file.read = async (into, position) => {
+    if (isBad && position < 8192 && position + into.length > 4096)
+      throw new DiskError('io', file.path, 'EIO');
+    return read(into, position);
+  };
+  file.writeSync = (buffers, position) => {
+    isBad = false;
+    writeSync(buffers, position);
+  };
+  assert.equal(await repair(replica, source), 'in place');
+  assert.deepEqual([isBad, replica.batches()], [false, source.batches()]);
+});
+
+test('a file that has lost its end gets it back', async () => {
+  const script = 'a=1 b=2 c=3 | d=4';
+  const [replica, source] = [await replicaOf(script, plain), await replicaOf(script, plain)];
+  await replica.opened.checkpointer.run();
+  replica.log.context.files.use(replica.log.segments[0]!.logPath).truncate(positionOf(replica, 1));
+  await replica.restart();
+  assert.equal(await repair(replica, source), 'swapped');
+  assert.equal(await contentOf(replica), 'a=1 b=2 c=3 d=4');
+});
+
+test('deleted records need no source', async () => {
+  const replica = await replicaOf('a=1 b=2 c=3', plain);
+  damage(replica, positionOf(replica, 1) + 16);
+  assert.equal(await repair(replica), 'not repaired');
+  await replica.opened.store.deleteRecordsBefore(replica.stored, 2 as Offset, 'retention');
+  assert.equal(await repair(replica), 'swapped');
+  assert.equal(await contentOf(replica), 'a=1 c=3');
+});
+
+const table = 'x=0 a=1,b=1 y=0 | a=2 z=0';
+
+test('the active segment takes a batch that the source has compacted, and the log then counts as compacted', async () => {
+  const [replica, source] = [await replicaOf(table.replace(' |', '')), await replicaOf(table)];
+  await source.clean();
+  damage(replica, positionOf(replica, 1) + 65);
+  assert.equal(await repair(replica, source), 'swapped');
+  await replica.cutPower();
+  assert.equal(await contentOf(replica), 'x=0 b=1 y=0 a=2 z=0');
+  assert.equal(replica.stored.compactionEnd, 6);
+});
+
+test('records that return from a source with less compaction are compacted again, also after a power cut', async () => {
+  const [replica, source] = [await replicaOf(table), await replicaOf(table)];
+  await replica.clean();
+  damage(replica, positionOf(replica, 1) + 65);
+  assert.equal(await repair(replica, source), 'swapped');
+  await replica.cutPower();
+  assert.equal(await contentOf(replica), 'x=0 a=1 b=1 y=0 a=2 z=0');
+  assert.equal(replica.log.cleanedOffset, 0, 'the other replicas must keep their tombstones');
+  await replica.clean();
+  assert.equal(await contentOf(replica), 'x=0 b=1 y=0 a=2 z=0');
+});
+
+test('a source that may be outdated gives only a batch with the same checksum', async () => {
+  const [replica, source] = [await replicaOf(table), await replicaOf(table)];
+  const outdated: BatchSource = async (wanted) => ({
+    ...(await readIntactBatches(source.stored, wanted)),
+    compactionEnd: unknownCompaction,
+  });
+  await replica.clean();
+  for (const position of [18, 65]) {
+    damage(replica, position);
+    assert.equal(await repair(replica, outdated), 'in place');
+  }
+  damage(replica, positionOf(replica, 1) + 65);
+  assert.equal(await repair(replica, outdated), 'not repaired');
+});
+
+test('compacted replicas repair each other, although one lacks a batch that is damaged in the other', async () => {
+  const script = 'x=0 a=1 b=1,c=1 y=0 | a=2 c=2';
+  const [replica, source] = [await replicaOf(script), await replicaOf(script)];
+  await replica.clean();
+  damage(replica, positionOf(replica, 1) + 65);
+  damage(source, positionOf(source, 1) + 65);
+  assert.equal(await repair(replica, source), 'swapped');
+  assert.equal(await repair(source, replica), 'swapped');
+  for (const one of [replica, source]) assert.equal(await contentOf(one), 'x=0 b=1 c=1 y=0 a=2 c=2');
+});
+
+test('aborted records do not return into a copy that has no note of their abort', async () => {
+  const script = 'x=0 y=0 T:a=aborted z=0 abort w=0 | v=0';
+  const [source, leader] = [await replicaOf(script), await replicaOf(script)];
+  await leader.clean();
+  const replica = await CompactionFixture.open();
+  for (const batch of leader.batches()) replica.opened.store.adopt(replica.stored, batch, undefined);
+  replica.opened.store.endOfTurn();
+  replica.stored.raiseCompactionEnd(leader.stored.compactionEnd);
+  const covering = replica.batches().findIndex((batch) => batchLastOffset(batch, 0) >= 3);
+  const from = positionOf(replica, 1);
+  damage(replica, from, positionOf(replica, covering + 1) - from, zero);
+  assert.equal(await repair(replica, source), 'swapped');
+  assert.equal(await contentOf(replica), 'x=0 y=0 z=0 w=0 v=0');
+});
+
+test('a repaired abort marker still hides its transaction', async () => {
+  const script = 'T:a=aborted x=0,y=0 abort z=0 | y=1';
+  const [replica, source] = [await replicaOf(script), await replicaOf(script)];
+  await source.clean();
+  const from = positionOf(replica, 1);
+  damage(replica, from, positionOf(replica, 3) - from, zero);
+  assert.equal(await repair(replica, source), 'swapped');
+  await replica.cutPower();
+  assert.equal(await contentOf(replica), 'x=0 z=0 y=1');
+});
+
+test('a power cut at any step of a swap leaves the damaged segment or the repaired one', async () => {
+  for (let step = 1, isDone = false; !isDone; step++) {
+    const [replica, source] = [await replicaOf(table, { seed: step }), await replicaOf(table)];
+    await source.clean();
+    await replica.opened.checkpointer.run();
+    damage(replica, positionOf(replica, 1) + 65);
+    await replica.log.context.files.use(replica.log.segments[0]!.logPath).sync();
+    const { disk } = replica;
+    const wait = disk.wait.bind(disk);
+    const cut = Promise.withResolvers<boolean>();
+    let steps = 0;
+    disk.wait = (kind, bytes) => {
+      if (++steps < step) return wait(kind, bytes);
+      cut.resolve(false);
+      return new Promise(() => {});
+    };
+    isDone = await Promise.race([cut.promise, repair(replica, source).then(() => true)]);
+    await replica.cutPower();
+    await repair(replica, source);
+    assert.equal(await contentOf(replica), 'x=0 b=1 y=0 a=2 z=0', `step ${step}`);
+    assert.ok(!isDone || step > 8, 'the steps of the disk are counted');
+  }
+});
