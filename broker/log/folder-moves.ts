@@ -6,7 +6,6 @@
 
 import type { TopicId } from '../../common/base/brand.ts';
 import { hiddenName } from '../../common/protocol/hidden-name.ts';
-import { DiskError } from '../../common/port/disk.ts';
 import { type FolderContext, setAside } from './files/folder-changes.ts';
 import { partitionFolderName } from './files/partition-folder.ts';
 import type { ScheduledDeletions } from './scheduled-deletions.ts';
@@ -28,7 +27,7 @@ interface MovingStore {
   readonly deletions: ScheduledDeletions;
   readonly isClosed: boolean;
   readonly state: string;
-  onWriteFailure(error: DiskError): void;
+  onWriteFailure(error: unknown): void;
 }
 
 /** Renames in one turn of the event loop. */
@@ -89,7 +88,6 @@ export class FolderMoves {
         this.#unsynced.clear();
       }
     } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
       store.onWriteFailure(error);
     } finally {
       this.#isRunning = false;

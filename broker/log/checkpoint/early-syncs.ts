@@ -3,7 +3,6 @@
 // The write-ahead log waits behind a running sync. A checkpoint takes seconds on such a disk, and each log would have megabytes to write
 // at its turn. Early syncs write the same bytes in small parts. They promise nothing: only a checkpoint frees the write-ahead log.
 
-import { DiskError } from '../../../common/port/disk.ts';
 import type { DiskBacklog } from '../disk-backlog.ts';
 import type { DiskHealth } from '../disk-health.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -45,7 +44,6 @@ export class EarlySyncs {
       try {
         if (!log.closed && !health.isClosed && health.state === 'online') await log.active.syncRecords();
       } catch (error) {
-        if (!(error instanceof DiskError)) throw error;
         health.onWriteFailure(error);
       }
       this.#due.delete(log);
