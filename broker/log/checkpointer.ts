@@ -47,6 +47,8 @@ const reserveMarginBytes = 1 << 19;
 
 /** The offset from which a start reads batches for the producers. */
 const scanOffsetOf = (point: RecoveryPoint): number => point.snapshotAt?.[0] ?? point.offset;
+/** Logs are synced in this order. If dirty pages wait for two checkpoints, Linux may begin to write all of them at once. */
+const lastSyncOf = ({ log }: StoredPartition): number => log.checkpoints.pending?.point.walGroup ?? -1;
 
 export class Checkpointer {
   readonly #store: LogStore;
@@ -103,6 +105,7 @@ export class Checkpointer {
       const logs = [...store.partitions()];
       const walMark = logs.reduce((mark, stored) => Math.min(mark, stored.walMark), store.wal.mark());
       const due = logs.filter((stored) => this.#isDue(stored));
+      due.sort((a, b) => lastSyncOf(a) - lastSyncOf(b));
       await this.#sync(due, syncsInFlight, false);
       await this.#write(due, walMark);
       if (!store.isClosed) await this.#reserve.take();
@@ -156,7 +159,7 @@ export class Checkpointer {
       const isIdle = stored.log.checkpoints.pending?.point.offset === stored.log.writtenOffset;
       await syncLog(store, stored, rationOf(stored.log));
       syncsMax = Math.max(syncsMax, hurriedSyncsAt(store.wal.usage().share, logs.length));
-      if (!isBrief) store.backlog.isShared = syncsMax > syncsInFlight && logs.length > fewLogsMax;
+      if (!isBrief) store.backlog.isShared = syncsMax > backgroundSyncs && logs.length > fewLogsMax;
       // A log without a folder does not wait for the disk. Neither does one that only has a new leader epoch.
       const mayPause = !stored.log.hasFolder || (isIdle && logs.length > fewLogsMax);
       if (mayPause && budget.isSpent()) await budget.nextSlice();

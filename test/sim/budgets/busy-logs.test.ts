@@ -1,6 +1,7 @@
 /** Checkpoints of many busy logs on a cloud volume. CI has an eighth of the logs, and an eighth of the write-ahead log. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import type { SyncedLog } from '../../../broker/log/checkpoint/log-checkpoints.ts';
 import { ChunkPool } from '../../../common/base/chunk.ts';
 import { inCi } from '../../support/length.ts';
 import { BusyLogs, type BusyShape, busyTopic } from './busy-logs.ts';
@@ -63,6 +64,44 @@ test('a checkpoint of many logs begins with one sync if the memory holds their b
   assert.ok(begun[0]!.mib > 40, JSON.stringify(begun));
   for (const { syncsInFlight } of begun) assert.equal(syncsInFlight, undefined);
 });
+
+test('a checkpoint first syncs the logs that the previous checkpoint has skipped', (t) =>
+  BusyLogs.play(few, async (busy) => {
+    const { checkpointer, store } = busy.broker.storage;
+    // In 12 ms each log gets a batch. In 6 ms only the first 20 do.
+    for (const ms of [12, 6]) {
+      await busy.write(ms);
+      await checkpointer.run();
+    }
+    await busy.write(12);
+    const synced: number[] = [];
+    for (const { log } of store.partitions().filter((stored) => stored.log.topic === busyTopic)) {
+      const onSynced = log.checkpoints.onSynced.bind(log.checkpoints);
+      t.mock.method(log.checkpoints, 'onSynced', (state: SyncedLog) => {
+        synced.push(log.partition);
+        onSynced(state);
+      });
+    }
+    await checkpointer.run();
+    const partitions = [...busy.ends.keys()];
+    assert.deepEqual(synced, [...partitions.slice(20), ...partitions.slice(0, 20)]);
+  }));
+
+test('a checkpoint of many logs widens the window of the disk if it begins with several syncs', () =>
+  BusyLogs.play({ logs: 80, walFileBytes: 4 << 20 }, async (busy) => {
+    const { checkpointer, store } = busy.broker.storage;
+    for (const syncsInFlight of [1, 12]) {
+      await busy.write(25);
+      const { completed } = checkpointer;
+      const running = checkpointer.run(syncsInFlight);
+      let wasShared = false;
+      for (; checkpointer.completed === completed; await busy.world.sleep(1))
+        wasShared ||= store.backlog.isShared;
+      await running;
+      assert.equal(wasShared, syncsInFlight > 1);
+      assert.equal(store.backlog.isShared, false);
+    }
+  }));
 
 test('a start restores the records of many logs without holding all of them in memory', (t) =>
   BusyLogs.play({ logs: 400, walFileBytes: 4 << 20 }, async (busy) => {
