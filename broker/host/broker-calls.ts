@@ -43,9 +43,10 @@ export class BrokerCalls {
     to: BrokerId,
     api: Api<Request, Response>,
     request: Request,
+    { negotiates = false } = {},
   ): Promise<Response | undefined> {
     try {
-      return await this.#options.peers?.call(to, api, { request, timeoutMs });
+      return await this.#options.peers?.call(to, api, { request, timeoutMs, negotiates });
     } catch (error) {
       if (!isPeerFailure(error)) throw error;
       return undefined;

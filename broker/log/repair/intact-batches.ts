@@ -22,10 +22,11 @@ import { emptied } from '../cleaner/batch-retention.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { abortedBetween } from '../read/aborted-lookup.ts';
 import { headerFault } from '../segment/batch-scan.ts';
+import { hasEpochOf } from '../segment/epoch-checks.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import type { IntactBatches, WantedOffsets } from './batch-source.ts';
 import { isDamagedRange } from './damage-scan.ts';
-import { hasEpochOf, scanSegment, watchSegment } from './segment-scan.ts';
+import { scanSegment, watchSegment } from './segment-scan.ts';
 
 /** The bytes of one answer, apart from its last batch. */
 export const answerBytes: number = 1 << 20;

@@ -1,15 +1,11 @@
 // Scans a segment of an open log past its damage (`damage-scan.ts`). The log tells what no checksum covers: the leader epoch of each
 // batch, the offsets around each gap, and the end of the segment.
 
-import type { Offset } from '../../../common/base/brand.ts';
-import {
-  batchLastOffset,
-  batchLeaderEpoch,
-  batchRecordsCount,
-} from '../../../common/protocol/record-batch.ts';
+import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { ScannedBatch } from '../segment/batch-scan.ts';
+import { hasEpochOf, wrongEpoch } from '../segment/epoch-checks.ts';
 import type { IndexEntry } from '../segment/index-file.ts';
 import { proofOfScan } from '../segment/proof-checks.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -33,14 +29,6 @@ export interface SegmentScanOptions {
   readonly before?: readonly [column: keyof IndexEntry, target: number];
   /** Reads from the device, and not from the page cache. */
   readonly isUncached?: boolean;
-}
-
-/** False if the log knows another leader epoch for the batch. An empty batch of compaction may have that of the batch before it. */
-export function hasEpochOf(log: PartitionLog, bytes: Uint8Array, start: number): boolean {
-  const known = log.epochs.epochFor(batchLastOffset(bytes, start) as Offset);
-  const epoch = batchLeaderEpoch(bytes, start);
-  if (known === undefined || epoch === known || epoch === -1) return true;
-  return batchRecordsCount(bytes, start) === 0 && 0 <= epoch && epoch < known;
 }
 
 /** Returns a function that throws SegmentChanged if positions in the segment are no longer valid. Call it after each `await`. */
@@ -105,7 +93,7 @@ export async function* scanSegment(
     }),
     crc32c: log.context.crc32c,
     provenEnd: proofOfScan(segment),
-    faultOf: (bytes, start) => (hasEpochOf(log, bytes, start) ? undefined : 'the leader epoch is wrong'),
+    faultOf: (bytes, start) => (hasEpochOf(log, bytes, start) ? undefined : wrongEpoch),
     start: { position: 0, offset: segment.baseOffset },
     end,
   };

@@ -9,6 +9,7 @@ import {
   batchCrc,
   batchHeaderBytes,
   batchLastOffset,
+  batchLeaderEpoch,
   batchMagic,
   batchProducerId,
   batchRecordsCount,
@@ -39,6 +40,7 @@ export function* checkBatches(check: BatchCheck, crc32c: Crc32c): CheckSteps {
   let bytes: Uint8Array = new Uint8Array(0);
   let bytesFrom = from;
   let position = from;
+  let leaderEpoch = -1;
   while (position + batchHeaderBytes <= to) {
     if (position + batchHeaderBytes > bytesFrom + bytes.length) {
       bytesFrom = position;
@@ -47,6 +49,8 @@ export function* checkBatches(check: BatchCheck, crc32c: Crc32c): CheckSteps {
     }
     const at = position - bytesFrom;
     if (!isSound(bytes, at, segment.size - position, [found.nextOffset, segment.nextOffset])) return 'failed';
+    if (batchLeaderEpoch(bytes, at) < leaderEpoch) return 'failed';
+    leaderEpoch = batchLeaderEpoch(bytes, at);
     const length = batchBytes(bytes, at);
     const lastOffset = batchLastOffset(bytes, at);
     if (position === skipTo && found.position >= 0) {

@@ -169,9 +169,9 @@ export class CompactionFixture {
   }
 
   /** Appends a batch and waits until it is durable. Returns its base offset. */
-  async append(bytes: Uint8Array, stored: StoredPartition = this.stored): Promise<number> {
+  async append(bytes: Uint8Array, stored: StoredPartition = this.stored, epoch = 0): Promise<number> {
     const { store } = this.opened;
-    const placed = store.append(stored, bytes, undefined, 0 as LeaderEpoch);
+    const placed = store.append(stored, bytes, undefined, epoch as LeaderEpoch);
     store.endOfTurn();
     while (stored.acknowledgeableOffset < placed.nextOffset)
       await new Promise((resolve) => setImmediate(resolve));

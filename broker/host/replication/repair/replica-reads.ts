@@ -19,6 +19,7 @@ import type { BrokerCalls } from '../../broker-calls.ts';
 import type { HostedTopic } from '../hosting/hosted-topics.ts';
 import type { ReplicaManager } from '../replica-manager.ts';
 import { isUnchecked, lossEpochOf } from '../replica-removals.ts';
+import { fetchBatches } from './fetched-batches.ts';
 
 export interface SourceOptions {
   readonly brokerId: BrokerId;
@@ -72,15 +73,16 @@ export function replicaSources(
   { brokerId, replicas, calls }: SourceOptions,
   { topicId, partition }: PartitionIdentity,
 ): BatchSource[] {
-  const { isr = [], replicas: all = [] } = replicas.storedTopic(topicId)?.image.partitions[partition] ?? {};
+  const topic = replicas.storedTopic(topicId);
+  const { isr = [], replicas: all = [] } = topic?.image.partitions[partition] ?? {};
   // A broker that the partition has just left may still have its log.
   const active = [...replicas.brokers.keys()].filter(
     (id) => brokerStateOf(replicas.brokers, id) === 'active',
   );
-  const others = [...new Set([...isr, ...all, ...active])].filter(
-    (id) => id !== brokerId && !calls.lacksOwnApis(id, apiLevel),
-  );
+  const others = [...new Set([...isr, ...all, ...active])].filter((id) => id !== brokerId);
   const sourceOf = (id: BrokerId): BatchSource => {
+    if (topic !== undefined && calls.lacksOwnApis(id, apiLevel))
+      return (wanted) => fetchBatches(calls, { brokerId: id, topic, partition }, wanted);
     let isSilent = false;
     return async (wanted) => {
       const response = isSilent

@@ -1,8 +1,7 @@
 // Repairs of one log from another one: damage in each byte, replicas that have compacted differently, other histories, and power cuts.
 
 import { strict as assert } from 'node:assert';
-import { test } from 'node:test';
-import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
+import type { Offset } from '../../../common/base/brand.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { Pacer } from '../../../broker/log/cleaner/pacer.ts';
 import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
@@ -24,7 +23,7 @@ import {
 } from '../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../common/protocol/transaction-marker.ts';
 import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
-import { CompactionFixture, type CompactionOptions, recordsOfBatch } from './compaction-fixture.ts';
+import { CompactionFixture, type CompactionOptions, recordsOfBatch } from '../log/compaction-fixture.ts';
 
 type Replica = CompactionFixture;
 
@@ -99,7 +98,7 @@ async function repair(replica: Replica, ...others: (Replica | BatchSource)[]): P
 
 /** What a consumer with read_committed gets. */
 async function contentOf(replica: Replica): Promise<string> {
-  assert.deepEqual(await damageIn(replica), []);
+  assert.deepEqual(await damageIn(replica), [], 'damage remains');
   const aborted = await abortedBetween(replica.log, 0, Infinity);
   const words: string[] = [];
   for (const batch of replica.batches().filter((one) => !isControlBatch(one, 0)))
@@ -112,19 +111,22 @@ async function contentOf(replica: Replica): Promise<string> {
   return words.join(' ');
 }
 
-test('a flipped bit in any byte is found, and repaired in place', async () => {
+export const stories: Record<string, () => Promise<void>> = {};
+const story = (title: string, run: () => Promise<void>): void => void (stories[title] = run);
+
+story('a flipped bit in any byte is found, and repaired in place', async () => {
   const script = 'a=1 b=2,c=3 d=4 e=5';
   const [replica, source] = [await replicaOf(script, plain), await replicaOf(script, plain)];
   for (let position = 0; position < replica.log.size; position++)
     for (const bit of [1, 128]) {
       damage(replica, position, 1, (byte) => byte ^ bit);
-      assert.equal((await damageIn(replica)).length, 1, `byte ${position}`);
+      assert.equal((await damageIn(replica)).length, 1, `damage of byte ${position} is not found`);
       assert.equal(await repair(replica, source), 'in place', `byte ${position}`);
       assert.deepEqual(replica.batches(), source.batches(), `byte ${position}`);
     }
 });
 
-test('two replicas repair each other, although each has lost the headers of adjacent batches', async () => {
+story('two replicas repair each other, although each has lost the headers of adjacent batches', async () => {
   const script = 'a=0 a=1 a=2 a=3 a=4 a=5 a=6';
   const [one, other] = [await replicaOf(script, plain), await replicaOf(script, plain)];
   const intact = one.batches();
@@ -132,32 +134,39 @@ test('two replicas repair each other, although each has lost the headers of adja
   damage(one, length + 30, 2 * length - 30, zero);
   damage(other, 3 * length, length, zero);
   damage(other, 0, 20, zero);
-  assert.equal(await repair(one, other), 'in place');
-  assert.equal(await repair(other, one), 'in place');
+  assert.equal(await repair(one, other), 'in place', 'the repair has failed');
+  assert.equal(await repair(other, one), 'in place', 'the repair has failed');
   assert.deepEqual([one.batches(), other.batches()], [intact, intact]);
 });
 
-test('one range gets its batches from two sources', async () => {
+story('one range gets its batches from two sources', async () => {
   const replicas = await Promise.all([1, 2, 3].map(() => replicaOf('a=0 a=1 a=2 a=3', plain)));
   const [replica, one, other] = replicas as [Replica, Replica, Replica];
   const { length } = replica.batches()[0]!;
   damage(replica, length, 2 * length, zero);
   damage(one, length + 65);
   damage(other, 2 * length + 65);
-  assert.equal(await repair(replica, one), 'not repaired');
-  assert.equal(await repair(replica, one, other), 'in place');
-  assert.equal(await contentOf(replica), 'a=0 a=1 a=2 a=3');
+  assert.equal(await repair(replica, one), 'not repaired', 'a wrong batch is taken');
+  assert.equal(await repair(replica, one, other), 'in place', 'the repair has failed');
+  assert.equal(await contentOf(replica), 'a=0 a=1 a=2 a=3', 'the log has wrong records');
 });
 
-test('a batch of another leader epoch at the same offset is not taken', async () => {
+story('a batch of another leader epoch at the same offset is not taken', async () => {
   const [replica, source] = [await replicaOf('a=1 b=2', plain), await replicaOf('a=1', plain)];
-  source.opened.store.append(source.stored, batchOf([keyed('b=9')]), undefined, 1 as LeaderEpoch);
-  source.opened.store.endOfTurn();
+  await source.append(batchOf([keyed('b=9')]), source.stored, 1);
   damage(replica, replica.log.size - 1);
-  assert.equal(await repair(replica, source), 'not repaired');
+  assert.equal(await repair(replica, source), 'not repaired', 'a wrong batch is taken');
 });
 
-test('a source that ends before the range, or sends a damaged batch, repairs nothing', async () => {
+story('a gap proves nothing if another leader epoch at the same offset is compacted', async () => {
+  const [replica, source] = [await replicaOf('a=1 b=2 c=3'), await replicaOf('a=1')];
+  for (const word of ['x=1', 'x=2', 'x=3']) await source.append(batchOf([keyed(word)]), source.stored, 1);
+  await source.clean();
+  damage(replica, replica.log.size - 1);
+  assert.equal(await repair(replica, source), 'not repaired', 'a wrong batch is taken');
+});
+
+story('a source that ends before the range, or sends a damaged batch, repairs nothing', async () => {
   const [replica, short, whole] = await Promise.all(
     ['a=1 b=2', 'a=1', 'a=1 b=2'].map((one) => replicaOf(one, plain)),
   );
@@ -166,10 +175,10 @@ test('a source that ends before the range, or sends a damaged batch, repairs not
     return { ...read, batches: read.batches.map((batch) => batch.with(-1, 99)) };
   };
   damage(replica!, replica!.log.size - 1);
-  assert.equal(await repair(replica!, short!, garbling), 'not repaired');
+  assert.equal(await repair(replica!, short!, garbling), 'not repaired', 'a wrong batch is taken');
 });
 
-test('a batch inside of a record is not taken for the end of the damage', async () => {
+story('a batch inside of a record is not taken for the end of the damage', async () => {
   const inner = batchOf([keyed('b=forged')]);
   placeBatch(inner, 0, 1, 0);
   const replica = await replicaOf('a=1', plain);
@@ -180,10 +189,11 @@ test('a batch inside of a record is not taken for the end of the damage', async 
   assert.deepEqual(
     ranges.map(({ start, end }) => [start.offset, end.offset]),
     [[1, 2]],
+    'a record counts as a batch',
   );
 });
 
-test('a damaged length allocates no memory for the bytes that it claims', async () => {
+story('a damaged length allocates no memory for the bytes that it claims', async () => {
   const replica = await replicaOf('a=1', {
     config: { ...plain.config, segmentBytes: 1 << 30, flushMode: 'replicated' },
   });
@@ -201,7 +211,7 @@ test('a damaged length allocates no memory for the bytes that it claims', async 
   assert.ok(longest < 1 << 20, `${longest} bytes were read at once`);
 });
 
-test('a page that the device cannot read is written again', async () => {
+story('a page that the device cannot read is written again', async () => {
   const [replica, source] = [await replicaOf('a=1', plain), await replicaOf('a=1', plain)];
   const batch = batchOfBytes(1_000);
   for (const one of [replica, source])
@@ -218,54 +228,60 @@ test('a page that the device cannot read is written again', async () => {
     isBad = false;
     writeSync(buffers, position);
   };
-  assert.equal(await repair(replica, source), 'in place');
+  assert.equal(await repair(replica, source), 'in place', 'the repair has failed');
   assert.deepEqual([isBad, replica.batches()], [false, source.batches()]);
 });
 
-test('a file that has lost its end gets it back', async () => {
+story('a file that has lost its end gets it back', async () => {
   const script = 'a=1 b=2 c=3 | d=4';
   const [replica, source] = [await replicaOf(script, plain), await replicaOf(script, plain)];
   await replica.opened.checkpointer.run();
   replica.log.context.files.use(replica.log.segments[0]!.logPath).truncate(positionOf(replica, 1));
   await replica.restart();
-  assert.equal(await repair(replica, source), 'swapped');
-  assert.equal(await contentOf(replica), 'a=1 b=2 c=3 d=4');
+  assert.equal(await repair(replica, source), 'swapped', 'the repair has failed');
+  assert.equal(await contentOf(replica), 'a=1 b=2 c=3 d=4', 'the log has wrong records');
 });
 
-test('deleted records need no source', async () => {
+story('deleted records need no source', async () => {
   const replica = await replicaOf('a=1 b=2 c=3', plain);
   damage(replica, positionOf(replica, 1) + 16);
-  assert.equal(await repair(replica), 'not repaired');
+  assert.equal(await repair(replica), 'not repaired', 'a wrong batch is taken');
   await replica.opened.store.deleteRecordsBefore(replica.stored, 2 as Offset, 'retention');
-  assert.equal(await repair(replica), 'swapped');
-  assert.equal(await contentOf(replica), 'a=1 c=3');
+  assert.equal(await repair(replica), 'swapped', 'the repair has failed');
+  assert.equal(await contentOf(replica), 'a=1 c=3', 'the log has wrong records');
 });
 
 const table = 'x=0 a=1,b=1 y=0 | a=2 z=0';
 
-test('the active segment takes a batch that the source has compacted, and the log then counts as compacted', async () => {
-  const [replica, source] = [await replicaOf(table.replace(' |', '')), await replicaOf(table)];
-  await source.clean();
-  damage(replica, positionOf(replica, 1) + 65);
-  assert.equal(await repair(replica, source), 'swapped');
-  await replica.cutPower();
-  assert.equal(await contentOf(replica), 'x=0 b=1 y=0 a=2 z=0');
-  assert.equal(replica.stored.compactionEnd, 6);
-});
+story(
+  'the active segment takes a batch that the source has compacted, and the log then counts as compacted',
+  async () => {
+    const [replica, source] = [await replicaOf(table.replace(' |', '')), await replicaOf(table)];
+    await source.clean();
+    damage(replica, positionOf(replica, 1) + 65);
+    assert.equal(await repair(replica, source), 'swapped', 'the repair has failed');
+    await replica.cutPower();
+    assert.equal(await contentOf(replica), 'x=0 b=1 y=0 a=2 z=0', 'the log has wrong records');
+    assert.equal(replica.stored.compactionEnd, 6, 'the log does not count as compacted');
+  },
+);
 
-test('records that return from a source with less compaction are compacted again, also after a power cut', async () => {
-  const [replica, source] = [await replicaOf(table), await replicaOf(table)];
-  await replica.clean();
-  damage(replica, positionOf(replica, 1) + 65);
-  assert.equal(await repair(replica, source), 'swapped');
-  await replica.cutPower();
-  assert.equal(await contentOf(replica), 'x=0 a=1 b=1 y=0 a=2 z=0');
-  assert.equal(replica.log.cleanedOffset, 0, 'the other replicas must keep their tombstones');
-  await replica.clean();
-  assert.equal(await contentOf(replica), 'x=0 b=1 y=0 a=2 z=0');
-});
+story(
+  'records that return from a source with less compaction are compacted again, also after a power cut',
+  async () => {
+    const [replica, source] = [await replicaOf(table), await replicaOf(table)];
+    await replica.clean();
+    damage(replica, positionOf(replica, 1) + 65);
+    assert.equal(await repair(replica, source), 'swapped', 'the repair has failed');
+    await replica.cutPower();
+    assert.equal(await contentOf(replica), 'x=0 a=1 b=1 y=0 a=2 z=0', 'the log has wrong records');
+    assert.equal(replica.log.cleanedOffset, 0, 'the other replicas must keep their tombstones');
+    await replica.clean();
+    assert.equal(await contentOf(replica), 'x=0 b=1 y=0 a=2 z=0', 'the log has wrong records');
+  },
+);
 
-test('a source that may be outdated gives only a batch with the same checksum', async () => {
+story('a source that may be outdated gives only a batch with the same checksum', async () => {
   const [replica, source] = [await replicaOf(table), await replicaOf(table)];
   const outdated: BatchSource = async (wanted) => ({
     ...(await readIntactBatches(source.stored, wanted)),
@@ -274,24 +290,28 @@ test('a source that may be outdated gives only a batch with the same checksum', 
   await replica.clean();
   for (const position of [18, 65]) {
     damage(replica, position);
-    assert.equal(await repair(replica, outdated), 'in place');
+    assert.equal(await repair(replica, outdated), 'in place', 'the repair has failed');
   }
   damage(replica, positionOf(replica, 1) + 65);
-  assert.equal(await repair(replica, outdated), 'not repaired');
+  assert.equal(await repair(replica, outdated), 'not repaired', 'a wrong batch is taken');
 });
 
-test('compacted replicas repair each other, although one lacks a batch that is damaged in the other', async () => {
-  const script = 'x=0 a=1 b=1,c=1 y=0 | a=2 c=2';
-  const [replica, source] = [await replicaOf(script), await replicaOf(script)];
-  await replica.clean();
-  damage(replica, positionOf(replica, 1) + 65);
-  damage(source, positionOf(source, 1) + 65);
-  assert.equal(await repair(replica, source), 'swapped');
-  assert.equal(await repair(source, replica), 'swapped');
-  for (const one of [replica, source]) assert.equal(await contentOf(one), 'x=0 b=1 c=1 y=0 a=2 c=2');
-});
+story(
+  'compacted replicas repair each other, although one lacks a batch that is damaged in the other',
+  async () => {
+    const script = 'x=0 a=1 b=1,c=1 y=0 | a=2 c=2';
+    const [replica, source] = [await replicaOf(script), await replicaOf(script)];
+    await replica.clean();
+    damage(replica, positionOf(replica, 1) + 65);
+    damage(source, positionOf(source, 1) + 65);
+    assert.equal(await repair(replica, source), 'swapped', 'the repair has failed');
+    assert.equal(await repair(source, replica), 'swapped', 'the repair has failed');
+    for (const one of [replica, source])
+      assert.equal(await contentOf(one), 'x=0 b=1 c=1 y=0 a=2 c=2', 'the log has wrong records');
+  },
+);
 
-test('aborted records do not return into a copy that has no note of their abort', async () => {
+story('aborted records do not return into a copy that has no note of their abort', async () => {
   const script = 'x=0 y=0 T:a=aborted z=0 abort w=0 | v=0';
   const [source, leader] = [await replicaOf(script), await replicaOf(script)];
   await leader.clean();
@@ -302,22 +322,22 @@ test('aborted records do not return into a copy that has no note of their abort'
   const covering = replica.batches().findIndex((batch) => batchLastOffset(batch, 0) >= 3);
   const from = positionOf(replica, 1);
   damage(replica, from, positionOf(replica, covering + 1) - from, zero);
-  assert.equal(await repair(replica, source), 'swapped');
-  assert.equal(await contentOf(replica), 'x=0 y=0 z=0 w=0 v=0');
+  assert.equal(await repair(replica, source), 'swapped', 'the repair has failed');
+  assert.equal(await contentOf(replica), 'x=0 y=0 z=0 w=0 v=0', 'the log has wrong records');
 });
 
-test('a repaired abort marker still hides its transaction', async () => {
+story('a repaired abort marker still hides its transaction', async () => {
   const script = 'T:a=aborted x=0,y=0 abort z=0 | y=1';
   const [replica, source] = [await replicaOf(script), await replicaOf(script)];
   await source.clean();
   const from = positionOf(replica, 1);
   damage(replica, from, positionOf(replica, 3) - from, zero);
-  assert.equal(await repair(replica, source), 'swapped');
+  assert.equal(await repair(replica, source), 'swapped', 'the repair has failed');
   await replica.cutPower();
-  assert.equal(await contentOf(replica), 'x=0 z=0 y=1');
+  assert.equal(await contentOf(replica), 'x=0 z=0 y=1', 'the log has wrong records');
 });
 
-test('a power cut at any step of a swap leaves the damaged segment or the repaired one', async () => {
+story('a power cut at any step of a swap leaves the damaged segment or the repaired one', async () => {
   for (let step = 1, isDone = false; !isDone; step++) {
     const [replica, source] = [await replicaOf(table, { seed: step }), await replicaOf(table)];
     await source.clean();
@@ -339,4 +359,16 @@ test('a power cut at any step of a swap leaves the damaged segment or the repair
     assert.equal(await contentOf(replica), 'x=0 b=1 y=0 a=2 z=0', `step ${step}`);
     assert.ok(!isDone || step > 8, 'the steps of the disk are counted');
   }
+});
+
+story('a read reports a wrong leader epoch, and still serves the records', async () => {
+  const replica = await replicaOf('a=1 b=2 c=3', plain);
+  const position = positionOf(replica, 1);
+  damage(replica, position + 14);
+  assert.equal((await replica.cold(0)).bytes, replica.log.size);
+  assert.deepEqual(
+    replica.log.quarantined.positions.map((one) => one.position),
+    [position],
+    'the damage is not found',
+  );
 });
