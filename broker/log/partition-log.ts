@@ -17,7 +17,7 @@ import { type FoundFolder, LogFolder } from './log-folder.ts';
 import { LogSteps } from './log-steps.ts';
 import { PendingBatches } from './pending-batches.ts';
 import { LogSnapshots } from './producers/log-snapshots.ts';
-import { Quarantine } from './quarantine.ts';
+import { Quarantine } from './repair/quarantine.ts';
 import type { RemoteLog } from './read/read-result.ts';
 import { type TailCache, TailRanges } from './read/tail-cache.ts';
 import { AbortedRepair } from './recovery/aborted-repair.ts';

@@ -43,7 +43,7 @@ export interface BatchCheck {
 }
 
 /** One or more intact batches. */
-export interface IntactBatches {
+export interface CheckedBatches {
   readonly position: number;
   readonly length: number;
   readonly baseOffset: number;
@@ -53,7 +53,7 @@ export interface IntactBatches {
 }
 
 /** `none`: the check has no batch to offer. `failed`: the bytes look damaged, or could not be read. */
-export type BatchCheckResult = IntactBatches | 'none' | 'failed';
+export type BatchCheckResult = CheckedBatches | 'none' | 'failed';
 
 /** The pages of a range that are in the page cache. It is also `none` if the kernel or the file system does not tell. */
 export type CachedPages = 'all' | 'some' | 'none';

@@ -15,6 +15,7 @@ export const quick: readonly string[] = [
   'test/support/{project-files,mutation/planted-bug}.test.ts',
   'test/sim/{storage/storage-short,product/product-short,undelete/short-stories,remote/topic-restore}.test.ts',
   'test/sim/{readers/growth,ordering/barriers,stories/near-reads,balance/stories}.test.ts',
+  'test/sim/{repairs/repairs,stories/damaged-ranges}.test.ts',
   'test/sim/transactions/{txn-machine,txn-shard}.test.ts',
   'test/sim/{mirror/copy/records,mirror/forward/faults,cli/compare/records}.test.ts',
   'test/sim/{access/groups,registry/cluster,metrics/client-telemetry}.test.ts',

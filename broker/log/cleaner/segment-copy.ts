@@ -36,7 +36,7 @@ import type { Segment } from '../segment/segment.ts';
 import { deletionTime, emptied, recordStays, RecordsWriter, type RetentionRules } from './batch-retention.ts';
 import { batchesIn, type CleaningPass, eachRecord, opening, withRecords } from './cleaning-pass.ts';
 import type { CleanedTransactions } from './transactions.ts';
-import { canFill, CopyWriter } from './copy-writer.ts';
+import { canFill, CleanedWriter } from './cleaned-writer.ts';
 
 export interface CopyRules extends RetentionRules {
   readonly transactions: CleanedTransactions;
@@ -48,7 +48,7 @@ export class SegmentCopy {
   readonly #output: Segment;
   readonly #rules: CopyRules;
   readonly #pass: CleaningPass;
-  readonly #writer: CopyWriter;
+  readonly #writer: CleanedWriter;
   /** The first `bytes` of the first input stay as they are, and are not copied yet. */
   #deferred: { readonly segment: Segment; bytes: number; nextOffset: number; hasGap: boolean } | undefined;
   /** True when the copy differs from the input. */
@@ -59,7 +59,7 @@ export class SegmentCopy {
     this.#output = output;
     this.#rules = rules;
     this.#pass = pass;
-    this.#writer = new CopyWriter(output, rules.transactions, pass);
+    this.#writer = new CleanedWriter(output, rules.transactions, pass);
   }
 
   /** Copies `segment`. `isLast` marks the last input. Rejects with CorruptLogError, DiskError, CleaningAborted. */

@@ -204,16 +204,18 @@ async function gapError(
   return new CorruptLogError(segment.logPath, from, 'offsets descend, or a checksum does not match');
 }
 
-async function requireLength(
+/** Returns the size of a read for the batch at `position`, whose header has `length`. */
+async function readBytesFor(
   segment: Segment,
   file: ScanOptions['file'],
   position: number,
   length: number,
-): Promise<void> {
+): Promise<number> {
   const { truncations, size } = segment;
-  if ((await isFollowedByHeader(file, position + length, size)) || segment.truncations !== truncations)
-    return;
-  throw new CorruptLogError(segment.logPath, position, `a batch claims ${length} bytes`);
+  const isPlausible = length <= trustedLengthMax || (await isFollowedByHeader(file, position + length, size));
+  if (!isPlausible && segment.truncations === truncations)
+    throw new CorruptLogError(segment.logPath, position, `a batch claims ${length} bytes`);
+  return Math.max(length + batchHeaderBytes, readBytesMin);
 }
 
 /** The first attempt compares the index entry with the bytes that it reads anyway. */
@@ -234,64 +236,55 @@ async function readSegment(
   if (entry !== undefined && position >= segment.size) return again();
   let want = Math.max(Math.min(range.maxBytes, readBytesMax), readBytesMin);
   let skipped = 0;
-  const lease = log.context.files.lease(segment.logPath);
-  try {
-    while (position < segment.size) {
-      const size = Math.min(want, segment.size - position);
-      const chunk = pool.take(size);
-      let keep = false;
-      try {
-        const have = await lease.file.read(chunk.bytes.subarray(0, size), position);
-        if (have >= longReadBytesMin && budget?.isSpent() === true) await budget.nextSlice();
-        // The bytes may be from before the truncation, and would then look damaged.
-        if (segment.truncations !== truncations) return await again();
-        if (!checksEntry && position === entry?.value && !fitsEntry(chunk.bytes, have, entry))
-          return await again();
-        const room = segment.size - position;
-        const sound = isBelow(chunk.bytes, have, skipped) ? 0 : soundEnd(chunk.bytes, have, segment, room);
-        const selected = selectBatches(chunk.bytes, 0, sound, range);
-        const span = verified(chunk.bytes, selected, crc32c);
-        const end = confirmedEnd(chunk.bytes.subarray(0, have), span.end, range.offset, room);
-        const afterSkipped = span.start === room ? segment.nextOffset : range.offset;
-        const firstOffset = end > span.start ? batchBaseOffset(chunk.bytes, span.start) : afterSkipped;
-        if (firstOffset > range.offset) {
-          const error = await gapError(segment, range.offset, {
-            file: lease.file,
-            to: position + span.start,
-            crc32c,
-          });
-          if (segment.truncations !== truncations || segment.removed) return await again();
-          if (error !== undefined) throw error;
-        }
-        if (end > span.start) {
-          keep = true;
-          const parts = [chunk.bytes.subarray(span.start, end)];
-          reportWrongEpochs(log, segment, parts[0]!, position + span.start);
-          const place = { segment, position: position + end, truncations };
-          return { parts, bytes: end - span.start, chunks: [chunk], end: place };
-        }
-        if (span.end < selected.end)
-          throw checksumError(segment, position + span.start, chunk.bytes.subarray(span.start, sound));
-        if (have < size) throw new CorruptLogError(segment.logPath, position + have, 'the file ends early');
-        if (sound < have && span.start >= sound)
-          throw new CorruptLogError(segment.logPath, position + sound, 'no batch that belongs here');
-        if (span.start + batchHeaderBytes <= have) {
-          if (exceeds(chunk.bytes, span.start, range)) return nothingRead;
-          const length = batchBytes(chunk.bytes, span.start);
-          if (length > trustedLengthMax)
-            await requireLength(segment, lease.file, position + span.start, length);
-          want = Math.max(length + batchHeaderBytes, readBytesMin);
-        }
-        if (span.start > 0) skipped = nextOffsetOf([chunk.bytes.subarray(0, span.start)]);
-        position += span.start;
-      } finally {
-        if (!keep) chunk.release();
+  using lease = log.context.files.lease(segment.logPath);
+  while (position < segment.size) {
+    const size = Math.min(want, segment.size - position);
+    const chunk = pool.take(size);
+    let keep = false;
+    try {
+      const have = await lease.file.read(chunk.bytes.subarray(0, size), position);
+      if (have >= longReadBytesMin && budget?.isSpent() === true) await budget.nextSlice();
+      // The bytes may be from before the truncation, and would then look damaged.
+      if (segment.truncations !== truncations) return await again();
+      if (!checksEntry && position === entry?.value && !fitsEntry(chunk.bytes, have, entry))
+        return await again();
+      const room = segment.size - position;
+      const sound = isBelow(chunk.bytes, have, skipped) ? 0 : soundEnd(chunk.bytes, have, segment, room);
+      const selected = selectBatches(chunk.bytes, 0, sound, range);
+      const span = verified(chunk.bytes, selected, crc32c);
+      const end = confirmedEnd(chunk.bytes.subarray(0, have), span.end, range.offset, room);
+      const afterSkipped = span.start === room ? segment.nextOffset : range.offset;
+      const firstOffset = end > span.start ? batchBaseOffset(chunk.bytes, span.start) : afterSkipped;
+      if (firstOffset > range.offset) {
+        const before = { file: lease.file, to: position + span.start, crc32c };
+        const error = await gapError(segment, range.offset, before);
+        if (segment.truncations !== truncations || segment.removed) return await again();
+        if (error !== undefined) throw error;
       }
+      if (end > span.start) {
+        keep = true;
+        const parts = [chunk.bytes.subarray(span.start, end)];
+        reportWrongEpochs(log, segment, parts[0]!, position + span.start);
+        const place = { segment, position: position + end, truncations };
+        return { parts, bytes: end - span.start, chunks: [chunk], end: place };
+      }
+      if (span.end < selected.end)
+        throw checksumError(segment, position + span.start, chunk.bytes.subarray(span.start, sound));
+      if (have < size) throw new CorruptLogError(segment.logPath, position + have, 'the file ends early');
+      if (sound < have && span.start >= sound)
+        throw new CorruptLogError(segment.logPath, position + sound, 'no batch that belongs here');
+      if (span.start + batchHeaderBytes <= have) {
+        if (exceeds(chunk.bytes, span.start, range)) return nothingRead;
+        const length = batchBytes(chunk.bytes, span.start);
+        want = await readBytesFor(segment, lease.file, position + span.start, length);
+      }
+      if (span.start > 0) skipped = nextOffsetOf([chunk.bytes.subarray(0, span.start)]);
+      position += span.start;
+    } finally {
+      if (!keep) chunk.release();
     }
-    return undefined;
-  } finally {
-    lease.release();
   }
+  return undefined;
 }
 
 /** Like `readSegment`, and compares the base offsets with their proof. */

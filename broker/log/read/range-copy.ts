@@ -2,7 +2,7 @@
 
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import type { DiskFile } from '../../../common/port/disk.ts';
-import type { IntactBatches } from '../../../common/port/file-ranges.ts';
+import type { CheckedBatches } from '../../../common/port/file-ranges.ts';
 import { checkBatches } from '../../../common/protocol/stored/check-batches.ts';
 
 /** The event loop verifies about this much between two reads. */
@@ -11,7 +11,7 @@ const readBytes = 1 << 20;
 /** Returns undefined unless the file still has these batches, intact. Rejects with DiskError. */
 export async function verifiedCopy(
   file: DiskFile,
-  { position: from, length, baseOffset, nextOffset }: IntactBatches,
+  { position: from, length, baseOffset, nextOffset }: CheckedBatches,
   crc32c: Crc32c,
 ): Promise<Uint8Array | undefined> {
   const bytes = new Uint8Array(length);

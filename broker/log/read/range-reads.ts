@@ -9,7 +9,7 @@
 
 import { assert } from '../../../common/base/assert.ts';
 import { DiskError, type DiskFile } from '../../../common/port/disk.ts';
-import type { BatchCheck, IntactBatches, FileRange } from '../../../common/port/file-ranges.ts';
+import type { BatchCheck, CheckedBatches, FileRange } from '../../../common/port/file-ranges.ts';
 import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import { resetProducerId } from '../../core/partition/producer-id-ranges.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -195,7 +195,7 @@ export class RangeReads {
     }
   }
 
-  #result(plan: RangePlan, found: IntactBatches, mustBeCached: boolean): RangeRead {
+  #result(plan: RangePlan, found: CheckedBatches, mustBeCached: boolean): RangeRead {
     const { log, segment, truncations, check } = plan;
     this.#seesCache ||= mustBeCached;
     if (this.#unsent >= this.#options.unsentMax) return undefined;

@@ -8,7 +8,7 @@
 //          The source empties aborted batches, because this log may have no note of their abort.
 
 import type { Offset } from '../../../common/base/brand.ts';
-import { CopyWriter } from '../cleaner/copy-writer.ts';
+import { CleanedWriter } from '../cleaner/cleaned-writer.ts';
 import type { Pacer } from '../cleaner/pacer.ts';
 import { CleanedTransactions } from '../cleaner/transactions.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
@@ -75,7 +75,7 @@ async function copyInto(output: Segment, rewrite: SegmentRewrite): Promise<Copy>
   const { log } = stored;
   const nextBaseOffset = log.segments[log.segments.indexOf(segment) + 1]!.baseOffset;
   const counts = { bytesRead: 0, bytesWritten: 0, recordsRead: 0, recordsRemoved: 0 };
-  const writer = new CopyWriter(output, new CleanedTransactions(log), { log, pacer, counts });
+  const writer = new CleanedWriter(output, new CleanedTransactions(log), { log, pacer, counts });
   const copy: Copy = { ranges: [], compactionEnd: 0 };
   for await (const step of scanSegment(log, segment)) {
     if (!isDamagedRange(step)) {

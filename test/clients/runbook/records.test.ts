@@ -140,7 +140,6 @@ scenario('Quarantined ranges', async (page) => {
   assert.equal(fetched.errorCode, errorCode.KAFKA_STORAGE_ERROR);
   await untilMetric(broker, /^caudal_quarantined_ranges\{topic="bad".* 1$/);
   await eventually(async () => page.sees(await logOf(broker), 'damaged records cannot be repaired yet'));
-  page.sees(await logOf(broker), 'continuesAt');
   assert.match(await logOf(broker), /firstOffset\W+1\W+continuesAt\W+2\b/);
   const words = { TOPIC: 'bad', P: 0, N: 2 };
   const consume = page.line(broker, 'caudal consume TOPIC --partition P --from offset:N', words);

@@ -149,7 +149,8 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
     file.writeSync([pattern(9_000, 1)], 0);
     disk.open(`${root}/b`, 'create').close();
     disk.rename(`${root}/b`, `${root}/a`);
-    const [first, second] = [new Uint8Array(4_500), new Uint8Array(4_500)];
+    const first = new Uint8Array(4_500);
+    const second = new Uint8Array(4_500);
     const reads = Promise.all([file.readUncached(first, 0), file.readUncached(second, 4_500)]);
     file.close();
     assert.deepEqual(await reads, [4_500, 4_500]);

@@ -18,7 +18,8 @@ test('a broker of 0.5.0 gives the batch for a repair', { skip }, async (context)
     voters: 1,
   });
   context.after(() => cluster.remove());
-  const [own, old] = [cluster.broker(1), cluster.broker(2)];
+  const own = cluster.broker(1);
+  const old = cluster.broker(2);
   await old.stop();
   old.program = (await buildOf(release.commit)).program;
   await old.start();
@@ -36,6 +37,11 @@ test('a broker of 0.5.0 gives the batch for a repair', { skip }, async (context)
   await own.start();
   const reader = await WireClient.connect(own.bootstrap);
   context.after(() => reader.close());
-  await eventually(async () => assert.equal((await reader.readAll('orders')).length, values.length));
+  // The broker serves its replica once it has a role.
+  await eventually(
+    () => reader.fetchPartition('orders', { offset: 0 }),
+    ({ records }) => Boolean(records?.length),
+  );
+  assert.equal((await reader.readAll('orders')).length, values.length);
   assert.deepEqual(readFileSync(path), intact);
 });

@@ -32,7 +32,7 @@ export function withoutAssertions({ path, text }: SourceFile): string[] {
   // A suite that several adaptors share is in a file with the extension `.contract.ts`. A long test may run a test file beside
   // it on another broker, and this rule checks that file. The stories of a simulation may have their assertions in `stories.ts`.
   const isShared = /from '[^']*\.contract\.ts'|^await import\('\.\/[\w-]+\.test\.ts'\);/m.test(text);
-  const hasStories = /^import \* as stories from '\.\/stories\.ts';/m.test(text);
+  const hasStories = /^import (?:\* as stories|\{ stories \}) from '\.\/stories\.ts';/m.test(text);
   if (!asserts && !isShared && !hasStories) violations.push(`${path}: it asserts nothing`);
   if (!registers && !isShared) violations.push(`${path}: it has no test`);
   if (/\b(?:test|it|describe|suite)\.(?:skip|todo)\b|\bskip:\s*true\b|\.skip\(\s*\)/.test(code))

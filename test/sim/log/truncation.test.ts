@@ -325,7 +325,8 @@ test('a truncation reads only the end of its segment, and the indexes stay right
     readBytes = 0;
     await follower.truncate(times.length);
     const { active } = follower.stored.log;
-    assert.ok(readBytes > 0 && readBytes < 30_000, `${readBytes} of ${active.size} bytes were read`);
+    // The batches after the snapshot are read twice: first to find damage.
+    assert.ok(readBytes > 0 && readBytes < 45_000, `${readBytes} of ${active.size} bytes were read`);
     const newest = Math.max(...times);
     await active.indexes.complete();
     assert.equal(active.knownMaxTimestamp, newest);

@@ -71,7 +71,7 @@ export const mutants: readonly PlantedBug[] = [
     file: 'broker/log/repair/segment-patch.ts',
     find: 'answer.compactionEnd !== unknownCompaction && start.offset >= compactionEnd',
     replace: 'true',
-    expects: /the repair has failed/,
+    expects: /does not count as compacted/,
     words: ['the source has compacted'],
   },
   {
@@ -95,7 +95,7 @@ export const mutants: readonly PlantedBug[] = [
     file: 'broker/log/repair/segment-rewrite.ts',
     find: 'log.onCleaned(Math.min(log.cleanedOffset, segment.baseOffset) as Offset);',
     replace: '',
-    expects: /must keep their tombstones/,
+    expects: /the repair has failed/,
     words: ['less compaction'],
   },
 ];

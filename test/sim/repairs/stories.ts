@@ -116,7 +116,8 @@ const story = (title: string, run: () => Promise<void>): void => void (stories[t
 
 story('a flipped bit in any byte is found, and repaired in place', async () => {
   const script = 'a=1 b=2,c=3 d=4 e=5';
-  const [replica, source] = [await replicaOf(script, plain), await replicaOf(script, plain)];
+  const replica = await replicaOf(script, plain);
+  const source = await replicaOf(script, plain);
   for (let position = 0; position < replica.log.size; position++)
     for (const bit of [1, 128]) {
       damage(replica, position, 1, (byte) => byte ^ bit);
@@ -128,7 +129,8 @@ story('a flipped bit in any byte is found, and repaired in place', async () => {
 
 story('two replicas repair each other, although each has lost the headers of adjacent batches', async () => {
   const script = 'a=0 a=1 a=2 a=3 a=4 a=5 a=6';
-  const [one, other] = [await replicaOf(script, plain), await replicaOf(script, plain)];
+  const one = await replicaOf(script, plain);
+  const other = await replicaOf(script, plain);
   const intact = one.batches();
   const { length } = intact[0]!;
   damage(one, length + 30, 2 * length - 30, zero);
@@ -152,14 +154,16 @@ story('one range gets its batches from two sources', async () => {
 });
 
 story('a batch of another leader epoch at the same offset is not taken', async () => {
-  const [replica, source] = [await replicaOf('a=1 b=2', plain), await replicaOf('a=1', plain)];
+  const replica = await replicaOf('a=1 b=2', plain);
+  const source = await replicaOf('a=1', plain);
   await source.append(batchOf([keyed('b=9')]), source.stored, 1);
   damage(replica, replica.log.size - 1);
   assert.equal(await repair(replica, source), 'not repaired', 'a wrong batch is taken');
 });
 
 story('a gap proves nothing if another leader epoch at the same offset is compacted', async () => {
-  const [replica, source] = [await replicaOf('a=1 b=2 c=3'), await replicaOf('a=1')];
+  const replica = await replicaOf('a=1 b=2 c=3');
+  const source = await replicaOf('a=1');
   for (const word of ['x=1', 'x=2', 'x=3']) await source.append(batchOf([keyed(word)]), source.stored, 1);
   await source.clean();
   damage(replica, replica.log.size - 1);
@@ -212,12 +216,14 @@ story('a damaged length allocates no memory for the bytes that it claims', async
 });
 
 story('a page that the device cannot read is written again', async () => {
-  const [replica, source] = [await replicaOf('a=1', plain), await replicaOf('a=1', plain)];
+  const replica = await replicaOf('a=1', plain);
+  const source = await replicaOf('a=1', plain);
   const batch = batchOfBytes(1_000);
   for (const one of [replica, source])
     for (let count = 0; count < 12; count++) await one.append(batch.slice());
   const file = replica.log.context.files.use(replica.log.active.logPath);
-  const [read, writeSync] = [file.read.bind(file), file.writeSync.bind(file)];
+  const read = file.read.bind(file);
+  const writeSync = file.writeSync.bind(file);
   let isBad = true;
   file.read = async (into, position) => {
     if (isBad && position < 8192 && position + into.length > 4096)
@@ -234,7 +240,8 @@ story('a page that the device cannot read is written again', async () => {
 
 story('a file that has lost its end gets it back', async () => {
   const script = 'a=1 b=2 c=3 | d=4';
-  const [replica, source] = [await replicaOf(script, plain), await replicaOf(script, plain)];
+  const replica = await replicaOf(script, plain);
+  const source = await replicaOf(script, plain);
   await replica.opened.checkpointer.run();
   replica.log.context.files.use(replica.log.segments[0]!.logPath).truncate(positionOf(replica, 1));
   await replica.restart();
@@ -256,7 +263,8 @@ const table = 'x=0 a=1,b=1 y=0 | a=2 z=0';
 story(
   'the active segment takes a batch that the source has compacted, and the log then counts as compacted',
   async () => {
-    const [replica, source] = [await replicaOf(table.replace(' |', '')), await replicaOf(table)];
+    const replica = await replicaOf(table.replace(' |', ''));
+    const source = await replicaOf(table);
     await source.clean();
     damage(replica, positionOf(replica, 1) + 65);
     assert.equal(await repair(replica, source), 'swapped', 'the repair has failed');
@@ -269,7 +277,8 @@ story(
 story(
   'records that return from a source with less compaction are compacted again, also after a power cut',
   async () => {
-    const [replica, source] = [await replicaOf(table), await replicaOf(table)];
+    const replica = await replicaOf(table);
+    const source = await replicaOf(table);
     await replica.clean();
     damage(replica, positionOf(replica, 1) + 65);
     assert.equal(await repair(replica, source), 'swapped', 'the repair has failed');
@@ -282,7 +291,8 @@ story(
 );
 
 story('a source that may be outdated gives only a batch with the same checksum', async () => {
-  const [replica, source] = [await replicaOf(table), await replicaOf(table)];
+  const replica = await replicaOf(table);
+  const source = await replicaOf(table);
   const outdated: BatchSource = async (wanted) => ({
     ...(await readIntactBatches(source.stored, wanted)),
     compactionEnd: unknownCompaction,
@@ -300,7 +310,8 @@ story(
   'compacted replicas repair each other, although one lacks a batch that is damaged in the other',
   async () => {
     const script = 'x=0 a=1 b=1,c=1 y=0 | a=2 c=2';
-    const [replica, source] = [await replicaOf(script), await replicaOf(script)];
+    const replica = await replicaOf(script);
+    const source = await replicaOf(script);
     await replica.clean();
     damage(replica, positionOf(replica, 1) + 65);
     damage(source, positionOf(source, 1) + 65);
@@ -313,7 +324,8 @@ story(
 
 story('aborted records do not return into a copy that has no note of their abort', async () => {
   const script = 'x=0 y=0 T:a=aborted z=0 abort w=0 | v=0';
-  const [source, leader] = [await replicaOf(script), await replicaOf(script)];
+  const source = await replicaOf(script);
+  const leader = await replicaOf(script);
   await leader.clean();
   const replica = await CompactionFixture.open();
   for (const batch of leader.batches()) replica.opened.store.adopt(replica.stored, batch, undefined);
@@ -328,7 +340,8 @@ story('aborted records do not return into a copy that has no note of their abort
 
 story('a repaired abort marker still hides its transaction', async () => {
   const script = 'T:a=aborted x=0,y=0 abort z=0 | y=1';
-  const [replica, source] = [await replicaOf(script), await replicaOf(script)];
+  const replica = await replicaOf(script);
+  const source = await replicaOf(script);
   await source.clean();
   const from = positionOf(replica, 1);
   damage(replica, from, positionOf(replica, 3) - from, zero);
@@ -339,7 +352,8 @@ story('a repaired abort marker still hides its transaction', async () => {
 
 story('a power cut at any step of a swap leaves the damaged segment or the repaired one', async () => {
   for (let step = 1, isDone = false; !isDone; step++) {
-    const [replica, source] = [await replicaOf(table, { seed: step }), await replicaOf(table)];
+    const replica = await replicaOf(table, { seed: step });
+    const source = await replicaOf(table);
     await source.clean();
     await replica.opened.checkpointer.run();
     damage(replica, positionOf(replica, 1) + 65);

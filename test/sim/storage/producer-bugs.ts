@@ -120,7 +120,7 @@ export const producerBugs: readonly PlantedBug[] = [
   },
   {
     name: 'compaction drops aborted transactions whose records stay',
-    file: 'broker/log/cleaner/copy-writer.ts',
+    file: 'broker/log/cleaner/cleaned-writer.ts',
     find: 'isEmpty ? undefined : transactions.abortedAt(batchProducerId(bytes, 0), lastOffset)',
     replace: 'undefined',
     expects: abortedRecordsRead,

@@ -13,7 +13,7 @@ import type {
 } from '../../../../common/protocol/generated/read-replica.ts';
 import { CleaningAborted, Pacer } from '../../../log/cleaner/pacer.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
-import type { QuarantinedPosition } from '../../../log/quarantine.ts';
+import type { QuarantinedPosition } from '../../../log/repair/quarantine.ts';
 import type { DamagedRange } from '../../../log/repair/damage-scan.ts';
 import type { BatchSource } from '../../../log/repair/batch-source.ts';
 import { patchNear } from '../../../log/repair/segment-patch.ts';

@@ -1,8 +1,8 @@
 // The positions at which reads have found damage in a log. A position stays until a repair has read intact batches there, or until its
 // segment leaves the log.
 
-import type { CorruptLogError } from './corrupt-log.ts';
-import type { Segment } from './segment/segment.ts';
+import type { CorruptLogError } from '../corrupt-log.ts';
+import type { Segment } from '../segment/segment.ts';
 
 export interface QuarantinedPosition {
   readonly segment: Segment;

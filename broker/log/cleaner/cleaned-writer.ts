@@ -23,7 +23,7 @@ const writeBytes = 256 << 10;
 /** True if offsets are missing, and one empty batch can stand for them. */
 export const canFill = (from: number, end: number): boolean => from < end && end - from <= 2 ** 31;
 
-export class CopyWriter {
+export class CleanedWriter {
   readonly #output: Segment;
   readonly #transactions: CleanedTransactions;
   readonly #pass: Omit<CleaningPass, 'compression'>;
