@@ -43,7 +43,7 @@ export class BrokerCalls {
     to: BrokerId,
     api: Api<Request, Response>,
     request: Request,
-    { negotiates = false } = {},
+    { negotiates = false }: { readonly negotiates?: boolean } = {},
   ): Promise<Response | undefined> {
     try {
       return await this.#options.peers?.call(to, api, { request, timeoutMs, negotiates });

@@ -147,7 +147,10 @@ scenario('Quarantined ranges', async (page) => {
   await page.run(broker, deleteRecords, words);
   assert.deepEqual(await valuesOf(broker, 'bad'), ['last']);
   await eventually(async () => page.sees(await logOf(broker), 'damaged records are repaired'));
-  assert.doesNotMatch(await succeed(broker, 'caudal check metrics caudal_quarantined'), /topic="bad"/);
+  assert.doesNotMatch(
+    await succeed(broker, 'caudal check metrics'),
+    /^caudal_quarantined_ranges\{topic="bad"/m,
+  );
 });
 
 scenario('A log that is not compacted', async (page) => {
