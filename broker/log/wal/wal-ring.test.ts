@@ -188,7 +188,7 @@ test('a start gives a ring with one file its second, before the disk can fill', 
   assert.equal(disk.list(directory).length, 2);
 });
 
-test('files of another size are removed once the log has moved on', async () => {
+test('files of another size are removed before the first append', async () => {
   const first = await makeBench();
   const client = first.wal.client(topic, partitionId(0), () => undefined);
   const sent = first.append(client, 0);
@@ -197,7 +197,7 @@ test('files of another size are removed once the log has moved on', async () => 
   const again = await openWal(first.disk, { limits: larger });
   assert.deepEqual(again.entries, [lineOf(sent)]);
   const second = await makeBench(first.disk, larger);
-  assert.equal(second.disk.list(directory).length, 4);
+  assert.equal(second.disk.list(directory).length, 2);
   second.append(
     second.wal.client(topic, partitionId(0), () => undefined),
     0,

@@ -166,6 +166,11 @@ export class WriteAheadLog {
       if (lastHeader.firstLive <= tail.generation) await this.#declareDead(tail, tailEnd);
     }
     await this.#growth.ensureTwoFiles();
+    // An administrator changes the size of the files to erase their records. A quiet broker might write no group for long.
+    if (this.#retired.length > 0 && ring.place(blockBytes) === 'write') {
+      await this.#writeNote();
+      this.#removeRetired();
+    }
     this.#state = 'open';
     this.#growth.barIfFull(blockBytes);
   }
