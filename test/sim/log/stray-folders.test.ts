@@ -1,8 +1,9 @@
+/** The list of stray directories comes from the disk. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { setAside } from '../../../broker/log/files/folder-changes.ts';
-import { StrayFolders } from '../../../broker/log/stray-folders.ts';
+import { StrayFolders } from '../../../broker/log/repair/stray-folders.ts';
 import { Follower } from './follower.ts';
 
 test('a stray directory is listed by the topic id in its partition.metadata, with its segments', async () => {

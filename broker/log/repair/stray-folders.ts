@@ -1,11 +1,11 @@
 // Lists the partition directories that were set aside (`files/folder-changes.ts`). Each call reads the disk, so the list also has those
 // of earlier runs and older releases. The methods throw DiskError.
 
-import type { TopicId } from '../../common/base/brand.ts';
-import type { FolderContext } from './files/folder-changes.ts';
-import { partitionOfStray } from './files/partition-folder.ts';
-import { topicIdIn } from './recovery/renamed-topics.ts';
-import { segmentBaseOffset } from './segment/segment.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
+import type { FolderContext } from '../files/folder-changes.ts';
+import { partitionOfStray } from '../files/partition-folder.ts';
+import { topicIdIn } from '../recovery/renamed-topics.ts';
+import { segmentBaseOffset } from '../segment/segment.ts';
 
 export interface StrayFolder {
   readonly path: string;
