@@ -20,7 +20,29 @@ export function ignoreDamage(error: unknown): undefined {
   throw error;
 }
 
-/** Durable bytes of a partition are damaged. Its files stay unchanged, and it is not served. */
+/** A damaged batch of a segment file. `offset` follows the batch before it. */
+export interface DamagedBatch {
+  readonly path: string;
+  readonly position: number;
+  readonly offset: number;
+}
+
+/** The scan of a recovery can tell where the offsets continue. */
+export class CorruptBatchError extends CorruptLogError {
+  readonly offset: number;
+  constructor({ path, position, offset }: DamagedBatch, reason: string) {
+    super(path, position, reason);
+    this.offset = offset;
+  }
+}
+
+/** Durable bytes of a partition are damaged. It is not served until a repair. */
 export class DamagedLogError extends Error {
   override readonly name = 'DamagedLogError';
+  /** Undefined if a file is missing, or has another fault. */
+  readonly batch: DamagedBatch | undefined;
+  constructor(message: string, batch?: DamagedBatch) {
+    super(message);
+    this.batch = batch;
+  }
 }

@@ -1,13 +1,16 @@
 // Partitions that are out of service because durable records are missing. The keys are folder names, the values are reasons.
 //
 // Each checkpoint stores the offset at which such a log should end. Otherwise a later start would mistake the remaining records for the
-// whole log. If other brokers have all records, `replace` moves the damaged folder aside, so that the partition can be copied again.
+// whole log. After a repair of its files, the log is opened (`recovery/late-opening.ts`). Otherwise, if other brokers have all records,
+// `replace` moves the damaged folder aside, so that the partition can be copied again.
 
 import { setAside } from './files/folder-changes.ts';
 import type { LogStore, PartitionIdentity } from './log-store.ts';
 import { partitionFolderName } from './files/partition-folder.ts';
-import type { RecoveryPoint } from './files/recovery-checkpoint.ts';
+import type { RecoveryPoint, UnfinishedRecovery } from './files/recovery-checkpoint.ts';
 import type { FolderOwner } from './folder-moves.ts';
+import type { SegmentContext } from './segment/segment.ts';
+import type { StoredPartition } from './stored-partition.ts';
 import type { TopicId } from '../../common/base/brand.ts';
 import { EpochPairs } from '../../common/base/leader-epochs.ts';
 
@@ -18,6 +21,14 @@ export interface Damage extends Pick<RecoveryPoint, 'uncertainFrom'> {
   readonly end: number;
   /** The path of the folder, if there is one. */
   readonly directory?: string | undefined;
+}
+
+/** A damaged log during one attempt to repair and open it. */
+export interface UnopenedLog {
+  readonly kept: RecoveryPoint;
+  readonly recovery: UnfinishedRecovery;
+  /** If the log is deleted or renamed during the attempt, the folder of this context no longer exists. */
+  readonly context: SegmentContext;
 }
 
 /**
@@ -57,7 +68,8 @@ export class DamagedPartitions extends Map<string, string> {
     const former = named?.topicId === topicId ? named : undefined;
     const epochs = EpochPairs.of(former?.epochs ?? []).below(end);
     const aborted = former?.aborted ?? [];
-    const point = { topic, topicId, partition, ...place, epochs, aborted, uncertainFrom };
+    const { unfinished } = former ?? {};
+    const point = { topic, topicId, partition, ...place, epochs, aborted, uncertainFrom, unfinished };
     this.#store.checkpointer.kept.set(name, point);
     this.#store.context.logger.error('partition is damaged below its recovery point', {
       partition: name,
@@ -70,6 +82,39 @@ export class DamagedPartitions extends Map<string, string> {
     this.#store.folders.track(folder);
   }
 
+  pointsWithFolder(): RecoveryPoint[] {
+    return Array.from(this.#folders.keys(), (name) => this.#store.checkpointer.kept.get(name)!);
+  }
+
+  directoryOf(name: string): string | undefined {
+    return this.#folders.get(name)?.context.directory;
+  }
+
+  /** Begins an attempt. Undefined if no repair of its batches would let the log open. */
+  unopened(name: string): UnopenedLog | undefined {
+    const folder = this.#folders.get(name);
+    const kept = this.#store.checkpointer.kept.get(name);
+    if (folder === undefined || kept === undefined) return undefined;
+    // With a segment, an attempt has synced the log, and only its checkpoint has failed.
+    const recovery = kept.segment === unknownPosition.segment ? kept.unfinished : { point: kept };
+    if (recovery === undefined) return undefined;
+    const { disk, files, crc32c } = this.#store.context;
+    const context = { disk, files, crc32c, directory: folder.context.directory };
+    this.#track({ ...folder, context });
+    return { kept, recovery, context };
+  }
+
+  isCurrent({ kept, context }: UnopenedLog): boolean {
+    const folder = this.#folders.get(partitionFolderName(kept.topic, kept.partition));
+    return folder?.context === context && !this.#store.isClosed;
+  }
+
+  onOpened(stored: StoredPartition): void {
+    this.#forget(stored.log.name);
+    this.#store.putIntoService(stored);
+    this.#store.context.logger.info('a damaged partition is whole again', { partition: stored.log.name });
+  }
+
   #forget(name: string): void {
     const folder = this.#folders.get(name);
     if (folder !== undefined) this.#store.folders.forget(folder);
@@ -78,21 +123,28 @@ export class DamagedPartitions extends Map<string, string> {
     this.delete(name);
   }
 
+  /** Another log may get the path of the folder. So a running attempt must find no file any more. */
+  #abandon(name: string): void {
+    const context = this.#folders.get(name)?.context;
+    this.#forget(name);
+    if (context !== undefined) context.directory += '.gone';
+  }
+
   /** The damage follows topics to their new names. Damage of a removed topic does not pass to the next owner of its name. */
   rename(names: ReadonlyMap<TopicId, string>): void {
     const { kept } = this.#store.checkpointer;
     const newNames = new Set(names.values());
     const affected = [...kept]
       .filter(([, { topicId, topic }]) => names.has(topicId) || newNames.has(topic))
-      .map(([name, point]) => ({ name, point, reason: this.get(name)!, folder: this.#folders.get(name) }));
-    for (const { name } of affected) this.#forget(name);
-    for (const { point, reason, folder } of affected) {
+      .map(([name, point]) => ({ name, point, reason: this.get(name)!, directory: this.directoryOf(name) }));
+    for (const { name } of affected) this.#abandon(name);
+    for (const { point, reason, directory } of affected) {
       const topic = names.get(point.topicId);
       if (topic === undefined) continue;
       const name = partitionFolderName(topic, point.partition);
       this.set(name, reason);
       kept.set(name, { ...point, topic });
-      if (folder !== undefined) this.#track({ ...folder, topic });
+      if (directory !== undefined) this.#track({ ...point, topic, hasFolder: true, context: { directory } });
     }
   }
 
@@ -112,7 +164,7 @@ export class DamagedPartitions extends Map<string, string> {
       store.onWriteFailure(error);
       return false;
     }
-    this.#forget(name);
+    this.#abandon(name);
     store.checkpointer.freedPaths.add(`${store.context.directory}/${name}`);
     return true;
   }

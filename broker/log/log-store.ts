@@ -188,27 +188,39 @@ export class LogStore {
 
   /** Adds a new partition, or one that was loaded from its folder. A new one is held if it follows a drop: see `endHolds`. */
   add(identity: PartitionIdentity, config: LogConfig, state?: LoadedLog): StoredPartition {
+    const stored = this.create(identity, config, state);
+    this.putIntoService(stored);
+    if (state !== undefined) return stored;
+    const { log, walClient } = stored;
+    // A start must not mix the new log with the folder, the point or the drop entry of a former one.
+    const isNameUsed =
+      this.checkpointer.freedPaths.has(log.directory) || this.context.disk.exists(log.directory);
+    if (isNameUsed || this.wal.hasDrop(walClient!)) stored.hold();
+    return stored;
+  }
+
+  /** No checkpoint, retention or compaction knows the log until `putIntoService`. */
+  create(identity: PartitionIdentity, config: LogConfig, state?: LoadedLog): StoredPartition {
     const { topic, topicId, partition } = identity;
-    const name = partitionFolderName(topic, partition);
-    assert(!this.#partitions.has(name), 'a partition was added twice');
     const { disk, files, crc32c, tail } = this.context;
     const context = state?.context ?? { disk, files, crc32c, directory: this.folders.pathFor(identity) };
     const log = new PartitionLog({ topic, topicId, partition, config, context, tail }, state);
-    this.producerMemory.add(log.producers);
     const client = this.wal.client(topicId, partition as PartitionId, (offset) => {
       // The write-ahead log may still complete a group whose write to the segment has taken the disk offline.
       if (offset <= log.writtenOffset || this.state !== 'offline') stored.advanceDurable(offset);
     });
     const stored: StoredPartition = new StoredPartition(log, config.flushMode === 'durable', client);
-    this.#partitions.set(name, stored);
-    this.#byTopicId.set(`${topicId}/${partition}`, stored);
+    return stored;
+  }
+
+  putIntoService(stored: StoredPartition): void {
+    const { log } = stored;
+    assert(!this.#partitions.has(log.name), 'a partition was added twice');
+    this.#partitions.set(log.name, stored);
+    this.#byTopicId.set(`${log.topicId}/${log.partition}`, stored);
+    this.producerMemory.add(log.producers);
     this.folders.track(log);
     log.useBucket(this.#remoteOf?.(log));
-    if (state !== undefined) return stored;
-    // A start must not mix the new log with the folder, the point or the drop entry of a former one.
-    const isNameUsed = this.checkpointer.freedPaths.has(log.directory) || disk.exists(log.directory);
-    if (isNameUsed || this.wal.hasDrop(client)) stored.hold();
-    return stored;
   }
 
   /** Resolves after a checkpoint for the logs that are held now. Never rejects: if it fails, they refuse batches, which try again. */

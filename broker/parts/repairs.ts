@@ -22,7 +22,7 @@ export function repairsPart(
   { replicas }: PartitionsPart,
   housekeeping: Housekeeping,
 ): RepairsPart {
-  const { brokerId, metadata, cluster, config, ports } = context;
+  const { brokerId, metadata, cluster, config, ports, storage } = context;
   const { store } = replicas;
   const tasks = context.tasks.child('repairs');
   const statistics = { repairedRanges: 0, repairedBytes: 0 };
@@ -33,6 +33,11 @@ export function repairsPart(
     importCode: () => import('../host/replication/repair/range-repairs.ts'),
     create: ({ RangeRepairs }) =>
       new RangeRepairs({ brokerId, replicas, calls, tasks, statistics, checkpoint, bytesPerSecond }),
+    stop: () => {},
+  });
+  const unopened = onDemand({
+    importCode: () => import('../host/replication/repair/unopened-repairs.ts'),
+    create: ({ healUnopened }) => healUnopened({ brokerId, replicas, calls, tasks, logs: storage }),
     stop: () => {},
   });
   const waits = new WeakMap<object, Promise<unknown>>();
@@ -53,9 +58,11 @@ export function repairsPart(
     start() {
       store.context.files.repairs = listener;
       for (const { log } of store.partitions()) if (log.isDamaged) listener.onDamage(log);
+      if (storage.damaged.size > 0) unopened.loadInBackground({ tasks, logger: ports.logger });
     },
     stop() {
       repairs.stop();
+      unopened.stop();
       tasks.cancel();
       calls.close();
     },

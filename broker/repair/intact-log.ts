@@ -1,7 +1,8 @@
 // Finds the records of a partition folder up to its first damage, and copies them. It never changes that folder.
 
 import { DiskError } from '../../common/port/disk.ts';
-import { batchLastOffset, batchLeaderEpoch } from '../../common/protocol/record-batch.ts';
+import { batchBaseOffset, batchLastOffset, batchLeaderEpoch } from '../../common/protocol/record-batch.ts';
+import { unreplayedName } from '../log/files/partition-folder.ts';
 import { scanBatches } from '../log/segment/batch-scan.ts';
 import { FilePool } from '../log/segment/file-pool.ts';
 import { proofOfScan } from '../log/segment/proof-checks.ts';
@@ -13,6 +14,8 @@ export interface IntactFile {
   bytes: number;
   /** The segment has an offset proof that fits it. */
   hasProof?: boolean;
+  /** The bytes are in the file of unreplayed batches, from this position on. */
+  readonly unreplayedFrom?: number;
 }
 
 export interface IntactLog {
@@ -69,6 +72,27 @@ async function addSegment({ disk, crc32c }: RepairContext, log: IntactLog, next:
   if (segment.bytes > 0) log.segments.push(segment);
 }
 
+/** Adds the batches of the write-ahead log that continue the log, as one more segment. */
+async function addUnreplayed({ disk, crc32c }: RepairContext, log: IntactLog): Promise<IntactLog> {
+  if (!disk.exists(`${log.folder}/${unreplayedName}`)) return log;
+  const file = disk.open(`${log.folder}/${unreplayedName}`, 'read');
+  let segment: IntactFile | undefined;
+  try {
+    for await (const batch of scanBatches({ file, from: 0, to: file.size(), crc32c })) {
+      const { bytes, start, position, length } = batch;
+      if (batchBaseOffset(bytes, start) !== log.end) continue;
+      segment ??= { name: `${segmentName(log.end)}.log`, bytes: 0, unreplayedFrom: position };
+      segment.bytes += length;
+      log.end = batchLastOffset(bytes, start) + 1;
+      log.lastEpoch = batchLeaderEpoch(bytes, start);
+    }
+  } finally {
+    file.close();
+  }
+  if (segment !== undefined) log.segments.push(segment);
+  return log;
+}
+
 /** Ignores the segments below `start` and below the local start. Rejects with DiskError. */
 export async function readIntactLog(
   context: RepairContext,
@@ -85,22 +109,22 @@ export async function readIntactLog(
     else log.damage = `the next segment begins at offset ${base}`;
     if (log.damage !== undefined) break;
   }
-  return log.end > from ? log : { ...log, segments: [], first: from, end: from };
+  return addUnreplayed(context, log.end > from ? log : { ...log, segments: [], first: from, end: from });
 }
 
 /** Copies the first bytes of a file durably, with its time, which retention may use. Rejects with DiskError. */
 export async function copyIntact(
   { disk }: RepairContext,
-  { name, bytes }: IntactFile,
+  { name, bytes, unreplayedFrom }: IntactFile,
   folders: { readonly from: string; readonly to: string },
 ): Promise<void> {
-  const source = disk.open(`${folders.from}/${name}`, 'read');
+  const source = disk.open(`${folders.from}/${unreplayedFrom === undefined ? name : unreplayedName}`, 'read');
   const target = disk.open(`${folders.to}/${name}`, 'create');
   try {
     const buffer = new Uint8Array(Math.min(bytes, copyStepBytes));
     for (let position = 0; position < bytes; position += buffer.length) {
       const part = buffer.subarray(0, bytes - position);
-      if ((await source.read(part, position)) < part.length)
+      if ((await source.read(part, (unreplayedFrom ?? 0) + position)) < part.length)
         throw new DiskError('io', source.path, `${source.path} has changed during the repair`);
       target.writeSync([part], position);
     }

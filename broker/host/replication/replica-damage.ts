@@ -1,4 +1,4 @@
-// Decides if a damaged replica may be replaced by a new one, which copies all records from the leader.
+// Decides if a replica that cannot be opened may be replaced by a new one, which copies all records from the leader.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { noLeader, type PartitionImage } from '../../core/metadata/partition-image.ts';
@@ -10,11 +10,11 @@ import { noLeader, type PartitionImage } from '../../core/metadata/partition-ima
  */
 export type ReplicaDamage = 'irreplaceable' | 'in-isr-or-elr' | 'replaceable';
 
-/** The replica of the broker `self` is damaged. `isOpen` is false if it serves no record at all. */
-export function damageOf(partition: PartitionImage, self: BrokerId, isOpen: boolean): ReplicaDamage {
+/** The replica of the broker `self` is damaged. */
+export function damageOf(partition: PartitionImage, self: BrokerId): ReplicaDamage {
   const { replicas, isr, eligibleLeaderReplicas, leader } = partition;
-  // No follower can join the ISR of such a leader. An open one stays, because only it has its latest records with acks=1.
-  if (!isOpen && leader === self && eligibleLeaderReplicas.length > 0) return 'in-isr-or-elr';
+  // No follower can join the ISR of such a leader.
+  if (leader === self && eligibleLeaderReplicas.length > 0) return 'in-isr-or-elr';
   if (!replicas.includes(self) || isr.every((id) => id === self)) return 'irreplaceable';
   if (isr.includes(self) || eligibleLeaderReplicas.includes(self)) return 'in-isr-or-elr';
   return leader === noLeader ? 'irreplaceable' : 'replaceable';

@@ -50,7 +50,7 @@ const emptyPoint = (log: PartitionLog): RecoveryPoint => ({
 });
 
 /** Adds the fields that change without a sync of the log. Returns `before` if nothing has changed. */
-function presentState(stored: StoredPartition, before: WrittenLog | undefined): WrittenLog {
+export function presentState(stored: StoredPartition, before: WrittenLog | undefined): WrittenLog {
   const { log, compactionEnd, unprovenEnd } = stored;
   const { topic, logStartOffset, cleanedOffset } = log;
   const { pending } = log.checkpoints;

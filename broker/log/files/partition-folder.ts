@@ -4,6 +4,9 @@
 
 const fileNameMax = 255;
 
+/** The file in the folder of a damaged log that has its batches of the write-ahead log. */
+export const unreplayedName = 'unreplayed-batches';
+
 export interface PartitionFolder {
   readonly topic: string;
   readonly partition: number;

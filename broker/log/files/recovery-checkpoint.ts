@@ -54,6 +54,16 @@ export interface RecoveryPoint {
   readonly indexed?: IndexMark | undefined;
   /** Only for a damaged log. It was truncated here, and its later records may be the removed ones. Each start rejects it until a repair. */
   readonly uncertainFrom?: number | undefined;
+  /** Only for a damaged log. Older releases ignore it. */
+  readonly unfinished?: UnfinishedRecovery | undefined;
+}
+
+/** The facts of the start that has found the damage (`OpenPartitionOptions`). The write-ahead log no longer has them. */
+export interface UnfinishedRecovery {
+  readonly point: RecoveryPoint;
+  readonly truncatedTo?: number;
+  readonly syncedOffset?: number | undefined;
+  readonly logged?: { readonly from: number; readonly end: number } | undefined;
 }
 
 /** The fields of a point at `offset` for its producer snapshot. Without `place`, no batch below the point has a producer. */

@@ -11,7 +11,7 @@ import { batchBaseOffset, batchLastOffset } from '../../../common/protocol/recor
 import { applyToOpen, newestSnapshot, openIn } from '../producers/producers-at.ts';
 import { damagedChecksum, emptyChecksum } from '../segment/transaction-index.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
-import { CorruptLogError } from '../corrupt-log.ts';
+import { CorruptBatchError, CorruptLogError } from '../corrupt-log.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import { knownEnds } from './partition-options.ts';
 import type { RecoveryReads } from './recovery-reads.ts';
@@ -174,5 +174,9 @@ async function continueScan(segment: Segment, scan: ListScan, { read, point, end
   }
   scan.position = step.value.position;
   const reason = step.value.kind === 'invalid' ? step.value.reason : 'the file ends early';
-  if (scan.position < size) throw new CorruptLogError(segment.logPath, scan.position, reason);
+  if (scan.position < size)
+    throw new CorruptBatchError(
+      { path: segment.logPath, position: scan.position, offset: scan.nextOffset },
+      reason,
+    );
 }

@@ -18,8 +18,9 @@ import {
 } from '../../../common/protocol/record-batch.ts';
 import { loadAborted } from './aborted-transactions.ts';
 import { scanBatches, type ScanEnd, type ScannedBatch } from '../segment/batch-scan.ts';
-import { CorruptLogError, DamagedLogError } from '../corrupt-log.ts';
+import { CorruptBatchError, DamagedLogError } from '../corrupt-log.ts';
 import { readLeaderEpochs } from '../files/leader-epoch-checkpoint.ts';
+import { unreplayedName } from '../files/partition-folder.ts';
 import type { PartitionLogState } from '../partition-log.ts';
 import { emptyUntil, positionOf, type RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import {
@@ -48,6 +49,8 @@ export interface OpenedPartition extends PartitionLogState {
   readonly deleted: DeletedProducers | undefined;
   /** Paths of the files that the recovery has renamed, to be unlinked later. */
   readonly removedFiles: readonly string[];
+  /** The folder has the file of `unreplayed-batches.ts`. */
+  readonly hasUnreplayed: boolean;
   /** Bytes that were truncated from the end. */
   readonly truncatedBytes: number;
   /** The log may differ from its last checkpoint. */
@@ -197,6 +200,7 @@ function requireSynced({ options }: Recovery, { logPath, nextOffset }: Segment, 
   if (nextOffset < end)
     throw new DamagedLogError(
       `${logPath} at byte ${position}: no valid batch; offsets from ${nextOffset} to ${end} were durable`,
+      { path: logPath, position, offset: nextOffset },
     );
 }
 
@@ -221,6 +225,7 @@ async function scanSegment(
   if (end.kind === 'invalid' && nextOffset < durableOffset && truncatedTo > logStartOffset)
     throw new DamagedLogError(
       `${segment.logPath} at byte ${position}: ${end.reason}; offsets from ${nextOffset} to ${durableOffset} were durable`,
+      { path: segment.logPath, position, offset: nextOffset },
     );
   requireSynced(recovery, segment, position);
   recovery.truncatedBytes += segment.size - position;
@@ -347,7 +352,7 @@ async function loadTransactions(
   try {
     return await loadAborted(segments, { ...options, ...limits });
   } catch (error) {
-    if (error instanceof CorruptLogError) throw new DamagedLogError(error.message);
+    if (error instanceof CorruptBatchError) throw new DamagedLogError(error.message, error);
     throw error;
   }
 }
@@ -449,6 +454,7 @@ function finish(recovery: Recovery, found: readonly Segment[], wasScanned: boole
     hasHole: recovery.hasHole,
     deleted: recovery.deleted,
     removedFiles: removed.map((name) => `${context.directory}/${name}`),
+    hasUnreplayed: recovery.names.includes(unreplayedName),
     truncatedBytes: recovery.truncatedBytes,
     changed,
   };

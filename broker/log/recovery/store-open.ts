@@ -18,7 +18,7 @@ import { type Damage, DamagedPartitions } from '../damaged-partitions.ts';
 import { diskOffline } from '../disk-health.ts';
 import { awaitedSyncs, Checkpointer } from '../checkpointer.ts';
 import { keptFolderName } from '../kept/entry-files.ts';
-import { isCompacted, type LogConfig } from '../log-config.ts';
+import type { LogConfig } from '../log-config.ts';
 import {
   changesIn,
   keyOf,
@@ -28,21 +28,28 @@ import {
   rangesIn,
 } from './logged-changes.ts';
 import { mayHaveSuccessors, type OlderEntries, readOlderWal } from './older-wal.ts';
-import { type LoadedLog, LogStore, type LogStoreContext, type PartitionIdentity } from '../log-store.ts';
+import { LogStore, type LogStoreContext, type PartitionIdentity } from '../log-store.ts';
 import {
   logStartCheckpointName,
   readOffsetCheckpoint,
   recoveryPointCheckpointName,
 } from '../files/offset-checkpoint.ts';
 import { processInParallel } from '../../../common/flow/parallel-work.ts';
-import { deletedFolderName, isDeletedFolder, parsePartitionFolder } from '../files/partition-folder.ts';
-import { type OpenedPartition, openPartition } from './partition-recovery.ts';
+import {
+  deletedFolderName,
+  isDeletedFolder,
+  parsePartitionFolder,
+  unreplayedName,
+} from '../files/partition-folder.ts';
+import { openLate } from './late-opening.ts';
+import { openPartition } from './partition-recovery.ts';
 import type { OpenPartitionOptions } from './partition-options.ts';
 import { startWithoutPoint } from './lost-start.ts';
 import { recoveryCheckpointName, type RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import { prefetchFolder, RecoveryReads } from './recovery-reads.ts';
 import type { StoredPartition } from '../stored-partition.ts';
-import { type ReplayTarget, StoreReplay } from './store-replay.ts';
+import { beginReplay, endReplay, type ReplayTarget, StoreReplay } from './store-replay.ts';
+import { saveUnreplayed } from './unreplayed-batches.ts';
 import type { WalEntry } from '../wal/wal-format.ts';
 import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
 import { namesOf, type StoredNames, topicIdIn } from './renamed-topics.ts';
@@ -105,7 +112,7 @@ interface Opening extends StoredNames {
   readonly startOffsets: ReadonlyMap<string, Offset>;
   readonly noteBudget: NoteBudget;
   readonly reads: RecoveryReads;
-  readonly targets: Map<StoredPartition, ReplayTarget>;
+  readonly targets: Map<StoredPartition, ReplayTarget & { readonly hasUnreplayed?: boolean }>;
   /** Folders of unknown partitions by name, with their topic id if it is known. */
   readonly strays: Map<string, TopicId | undefined>;
   readonly damaged: DamagedPartitions;
@@ -196,18 +203,19 @@ async function openFolder(opening: Opening, name: string): Promise<void> {
   const options = optionsFor(opening, identity);
   const uncertainty = uncertaintyOf(opening, options, config);
   if (uncertainty !== undefined) return opening.damaged.mark(identity, uncertainty);
+  const place = { ...durableRange(opening, identity), directory: `${directory}/${name}` };
+  if (options.point?.unfinished !== undefined)
+    return opening.damaged.mark(identity, { ...place, reason: 'an earlier start has found it damaged' });
   const producers = opening.store.producerMemory.add(new ProducerState());
   try {
     const opened = { ...(await openPartition({ ...options, producers })), context: options.context };
-    addOpened(opening, { identity, config, opened });
+    const stored = opening.store.add(identity, config, opened);
+    const target = beginReplay(opening.store, stored, opened, entriesOf(opening, keyOf(identity)));
+    opening.targets.set(stored, { ...target, hasUnreplayed: opened.hasUnreplayed });
   } catch (error) {
     if (!(error instanceof DamagedLogError)) throw error;
     opening.store.producerMemory.remove(producers);
-    opening.damaged.mark(identity, {
-      ...durableRange(opening, identity),
-      reason: error.message,
-      directory: `${directory}/${name}`,
-    });
+    opening.damaged.mark(identity, { ...place, reason: error.message });
   }
 }
 
@@ -222,31 +230,6 @@ function durableRange(
   const { truncatedTo, syncedOffset } = changes.get(keyOf(identity)) ?? noChanges;
   const end = Math.min(own?.offset ?? recoveryOffsets.get(name) ?? 0, truncatedTo);
   return { start: Math.min(own?.logStartOffset ?? 0, end), end: Math.max(end, syncedOffset) };
-}
-
-interface OpenedFolder {
-  readonly identity: PartitionIdentity;
-  readonly config: LogConfig;
-  readonly opened: OpenedPartition & LoadedLog;
-}
-
-function addOpened(opening: Opening, { identity, config, opened }: OpenedFolder): void {
-  const { point, deleted, hasHole } = opened;
-  const stored = opening.store.add(identity, config, opened);
-  opening.targets.set(stored, { stored, point, deleted, hasHole, ...entriesOf(opening, keyOf(identity)) });
-  stored.raiseCompactionEnd(point?.compactionEnd ?? 0);
-  stored.setUnprovenEnd(point?.unprovenEnd ?? stored.log.logEndOffset);
-  stored.setHighWatermark((point?.highWatermark ?? 0) as Offset);
-  const { needsMark } = stored.log.active.indexes;
-  if (opened.changed || needsMark) stored.log.checkpoints.request();
-  if (needsMark) opening.store.checkpointAsked = true;
-  opening.store.deletions.addFiles(opened.removedFiles, 0);
-  if (opened.truncatedBytes === 0) return;
-  opening.options.context.logger.warn('log tail truncated', {
-    partition: stored.log.name,
-    bytes: opened.truncatedBytes,
-    logEndOffset: stored.log.logEndOffset,
-  });
 }
 
 /** Returns the partition of a write-ahead entry. Creates it again if a power cut lost its folder. */
@@ -296,24 +279,40 @@ function checkPresent(opening: Opening, point: RecoveryPoint): void {
   opening.damaged.mark(point, { start, end, reason });
 }
 
-/** Ends the recovery of a log after the replay. It is damaged if it ends below its durable records. Rejects with DiskError. */
-async function finishLog(opening: Opening, target: ReplayTarget): Promise<void> {
-  const { stored, point, changes, deleted, hasHole, gap } = target;
-  const { log } = stored;
-  const end = Math.max(point?.offset ?? 0, changes.syncedOffset, gap?.end ?? 0);
-  if (log.logEndOffset < end) {
-    const reason =
-      gap?.reason ?? `it ends at ${log.logEndOffset}, but records up to offset ${end} were durable`;
-    const directory = log.hasFolder ? log.directory : undefined;
-    opening.store.takeOutOfService(stored);
-    return opening.damaged.mark(log, { start: log.logStartOffset, end, reason, directory });
+/** Ends the recovery of all logs after the replay. Rejects with DiskError and WalDamagedError. */
+async function finishLogs(opening: Opening): Promise<void> {
+  const { store, damaged } = opening;
+  for (const [stored, target] of opening.targets) {
+    const { log } = stored;
+    const shortfall = await endReplay(target, opening.lacksPoints);
+    if (shortfall !== undefined) {
+      const directory = log.hasFolder ? log.directory : undefined;
+      store.takeOutOfService(stored);
+      damaged.mark(log, { ...shortfall, start: log.logStartOffset, directory });
+    } else if (target.hasUnreplayed === true)
+      store.deletions.addFiles([`${log.directory}/${unreplayedName}`], 0);
   }
-  if (point !== undefined) log.checkpoints.adopt(point);
-  if (deleted?.isNeededBy(log) === true) await deleted.restore(log);
-  // A log may be compacted up to its end if no checkpoint knows better, or if it has copied compacted records since.
-  const isUnknown = point === undefined ? opening.lacksPoints : point.compactionEnd === undefined;
-  if ((isUnknown || hasHole === true) && isCompacted(log.config)) stored.raiseCompactionEnd(log.logEndOffset);
-  stored.advanceDurable(log.writtenOffset);
+  const unreplayed = damaged.pointsWithFolder().map((kept) => {
+    const { outdatedGroup } = entriesOf(opening, keyOf(kept)).changes;
+    return { kept, given: optionsFor(opening, kept), outdatedGroup };
+  });
+  await saveUnreplayed(store, unreplayed);
+}
+
+/** The files of logs that an earlier start has found damaged may be whole by now. Rejects with DiskError. */
+async function openRepaired(opening: Opening, checkpointer: Checkpointer): Promise<void> {
+  const { store, damaged, points, options } = opening;
+  for (const name of [...damaged.keys()]) {
+    const unopened = points.get(name)?.unfinished === undefined ? undefined : damaged.unopened(name);
+    if (unopened === undefined) continue;
+    const { config } = options.known(unopened.kept.topicId, unopened.kept.partition)!;
+    try {
+      await openLate({ store, checkpointer, damaged }, unopened, config);
+    } catch (error) {
+      if (!(error instanceof DamagedLogError)) throw error;
+      damaged.set(name, error.message);
+    }
+  }
 }
 
 async function openFolders(opening: Opening): Promise<void> {
@@ -353,7 +352,7 @@ async function recoverLogs(opening: Opening, checkpointer: Checkpointer): Promis
       `replaying the write-ahead log: ${replay.entries} entries are read, ${replay.appended} batches restored`,
   );
   await replay.run((entry) => targetOf(opening, entry));
-  for (const target of opening.targets.values()) await finishLog(opening, target);
+  await finishLogs(opening);
   opening.noteBudget.entriesLeft = Infinity;
   options.onStep?.(() => 'syncing the recovered logs');
   if (!opening.wasClean && !options.foreign) setStraysAside(opening);
@@ -364,6 +363,7 @@ async function recoverLogs(opening: Opening, checkpointer: Checkpointer): Promis
   // A clean stop on a full disk may have found no room for the entry of a rollback. The replay has then restored the refused batch.
   if (!opening.wasClean || replay.appended > 0) await checkpointer.run(awaitedSyncs);
   await store.wal.reset(points.values().reduce((last, { walGroup = -1 }) => Math.max(last, walGroup), -1));
+  await openRepaired(opening, checkpointer);
   return replay.appended;
 }
 

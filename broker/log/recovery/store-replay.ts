@@ -15,6 +15,7 @@ import {
   batchLastOffset,
   firstHole,
 } from '../../../common/protocol/record-batch.ts';
+import { isCompacted } from '../log-config.ts';
 import type { LogStore } from '../log-store.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { StoredPartition } from '../stored-partition.ts';
@@ -23,6 +24,7 @@ import type { WalAppendEntry, WalEntry } from '../wal/wal-format.ts';
 import { DeletedProducers } from './deleted-producers.ts';
 import type { LoggedChanges } from './logged-changes.ts';
 import type { OlderEntries } from './older-wal.ts';
+import type { OpenedPartition } from './partition-recovery.ts';
 
 /** A log during its recovery. */
 export interface ReplayTarget {
@@ -34,8 +36,56 @@ export interface ReplayTarget {
   deleted?: DeletedProducers | undefined;
   /** An offset after the checkpoint has no record. */
   hasHole?: boolean;
-  /** Defined once the replay has found a gap. The log then gets no more batches. Records below `end` were durable. */
-  gap?: { readonly reason: string; readonly end: number } | undefined;
+  /** Defined once the replay has found a gap. The log then gets no more batches. */
+  gap?: Shortfall | undefined;
+}
+
+/** The log ends too early. Records below `end` were durable. */
+export interface Shortfall {
+  readonly reason: string;
+  readonly end: number;
+}
+
+export function beginReplay(
+  store: LogStore,
+  stored: StoredPartition,
+  opened: OpenedPartition,
+  entries: Pick<ReplayTarget, 'changes' | 'older'>,
+): ReplayTarget {
+  const { point, deleted, hasHole } = opened;
+  stored.raiseCompactionEnd(point?.compactionEnd ?? 0);
+  stored.setUnprovenEnd(point?.unprovenEnd ?? stored.log.logEndOffset);
+  stored.setHighWatermark((point?.highWatermark ?? 0) as Offset);
+  const { needsMark } = stored.log.active.indexes;
+  if (opened.changed || needsMark) stored.log.checkpoints.request();
+  if (needsMark) store.checkpointAsked = true;
+  store.deletions.addFiles(opened.removedFiles, 0);
+  if (opened.truncatedBytes > 0)
+    store.context.logger.warn('log tail truncated', {
+      partition: stored.log.name,
+      bytes: opened.truncatedBytes,
+      logEndOffset: stored.log.logEndOffset,
+    });
+  return { stored, point, deleted, hasHole, ...entries };
+}
+
+/** Ends the recovery of a log. It is damaged if the result is defined. Rejects with DiskError. */
+export async function endReplay(target: ReplayTarget, lacksPoints: boolean): Promise<Shortfall | undefined> {
+  const { stored, point, changes, deleted, hasHole, gap } = target;
+  const { log } = stored;
+  const end = Math.max(point?.offset ?? 0, changes.syncedOffset, gap?.end ?? 0);
+  if (log.logEndOffset < end) {
+    const reason =
+      gap?.reason ?? `it ends at ${log.logEndOffset}, but records up to offset ${end} were durable`;
+    return { reason, end };
+  }
+  if (point !== undefined) log.checkpoints.adopt(point);
+  if (deleted?.isNeededBy(log) === true) await deleted.restore(log);
+  // A log may be compacted up to its end if no checkpoint knows better, or if it has copied compacted records since.
+  const isUnknown = point === undefined ? lacksPoints : point.compactionEnd === undefined;
+  if ((isUnknown || hasHole === true) && isCompacted(log.config)) stored.raiseCompactionEnd(log.logEndOffset);
+  stored.advanceDurable(log.writtenOffset);
+  return undefined;
 }
 
 /** Pending bytes that trigger a flush. Limits the memory of a replay, and the work that a kill undoes. */
@@ -55,9 +105,12 @@ export class StoreReplay {
   }
 
   /** `find` returns undefined if the entry concerns no log. Rejects with DiskError. */
-  async run(find: (entry: WalEntry) => ReplayTarget | undefined): Promise<void> {
+  async run(
+    find: (entry: WalEntry) => ReplayTarget | undefined,
+    entries: AsyncIterable<WalEntry> = this.#store.wal.history.entries(),
+  ): Promise<void> {
     const { budget } = this.#store.context;
-    for await (const entry of this.#store.wal.history.entries()) {
+    for await (const entry of entries) {
       if (budget.isSpent()) await budget.nextSlice();
       this.entries++;
       const target = find(entry);

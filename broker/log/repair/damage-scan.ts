@@ -109,7 +109,7 @@ async function searchBatch(damaged: FileMark, options: DamageScanOptions): Promi
 }
 
 /** Finds the first intact batch after a damaged one. The length in the damaged header is usually right. */
-async function nextIntact(damaged: FileMark, options: DamageScanOptions): Promise<FileMark> {
+export async function nextIntact(damaged: FileMark, options: DamageScanOptions): Promise<FileMark> {
   const header = new Uint8Array(batchHeaderBytes);
   await options.file.read(header, damaged.position);
   const position = damaged.position + Math.max(batchHeaderBytes, batchBytes(header, 0));

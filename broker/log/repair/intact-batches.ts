@@ -74,13 +74,13 @@ export async function readIntactBatches(
   return { batches, endOffset, leaderEpoch, logStartOffset, compactionEnd: stored.compactionEnd };
 }
 
-const isIntact = ({ context }: PartitionLog, batch: Uint8Array): boolean =>
+export const isIntact = ({ context }: Pick<PartitionLog, 'context'>, batch: Uint8Array): boolean =>
   headerFault(batch, 0, batch.length, 0) === undefined &&
   batchBytes(batch, 0) === batch.length &&
   batchCrc(batch, 0) === context.crc32c(batch, crcStart, batch.length);
 
 /** An empty batch of compaction, which may reach beyond the wanted offsets. It stands for a gap. */
-const isFiller = (batch: Uint8Array): boolean =>
+export const isFiller = (batch: Uint8Array): boolean =>
   batchRecordsCount(batch, 0) === 0 && batchProducerId(batch, 0) < 0;
 
 /** Returns the first part of an answer that is intact, has the history of `log`, and lies within `room`. */

@@ -129,7 +129,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
   {
     name: 'a partition that has returned takes batches before a checkpoint covers its drop',
     file: 'broker/log/log-store.ts',
-    find: '|| this.wal.hasDrop(client)',
+    find: '|| this.wal.hasDrop(walClient!)',
     replace: '',
     expects: /acknowledged records are lost/,
     words: ['returnAfterCheckpoint'],

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { openLate } from '../../../broker/log/recovery/late-opening.ts';
 import { closeLogStore } from '../../../broker/log/recovery/store-open.ts';
 import { boot, settle } from '../crash/store-fixture.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
@@ -118,4 +119,74 @@ test('a log syncs its own topic id, if its predecessor was dropped during the sa
   const written = follower.disk.readFile(idFile);
   await follower.loseUnsynced();
   assert.deepEqual(follower.disk.readFile(idFile), written);
+});
+
+async function flipBit(disk: SimDisk): Promise<void> {
+  const path = logFiles(disk)[0]!;
+  const file = disk.open(path, 'write');
+  file.writeSync([Uint8Array.of(disk.readFile(path)[1500]! ^ 1)], 1500);
+  await file.sync();
+  file.close();
+}
+
+/** The start finds damage in the second batch, and only the write-ahead log has the fourth. Then the damage is undone. */
+async function repairedFollower(): Promise<Follower> {
+  const follower = await Follower.start();
+  for (let offset = 0; offset < 4; offset++) {
+    await follower.copy(
+      offset,
+      1,
+      batchOfBytes(1000, { producerId: 1, producerEpoch: 0, baseSequence: offset }),
+    );
+    if (offset === 2) await flipBit(follower.disk);
+    if (offset % 2 === 0) await follower.checkpoint();
+  }
+  await follower.loseUnsynced();
+  assert.ok(follower.life.opened.damaged.has('t-0'));
+  await flipBit(follower.disk);
+  return follower;
+}
+
+test('a start opens a log whose damage is gone, with the batches that only the write-ahead log had', async () => {
+  const follower = await repairedFollower();
+  await follower.loseUnsynced();
+  assert.equal(follower.batches.length, 4);
+});
+
+test('a start that does not know the saved batches, as that of release 0.5.0, finds the log too short', async () => {
+  const follower = await repairedFollower();
+  const { kept } = follower.life.opened.checkpointer;
+  kept.set('t-0', { ...kept.get('t-0')!, unfinished: undefined });
+  await stop(follower);
+  await start(follower);
+  assert.match(follower.life.opened.damaged.get('t-0')!, /ends at 3, but records up to offset 4/);
+});
+
+test('the late opening of a log that was replaced meanwhile does not change its successor', async () => {
+  const follower = await repairedFollower();
+  const { opened } = follower.life;
+  const unopened = opened.damaged.unopened('t-0')!;
+  const gate = Promise.withResolvers<void>();
+  // The opening waits before its replay.
+  const { budget } = opened.store.context;
+  const { isSpent, nextSlice } = budget;
+  Object.assign(budget, { isSpent: () => true, nextSlice: () => gate.promise });
+  const opening = openLate(opened, unopened, follower.topics.get('t')!.config).catch(
+    (error: unknown) => error,
+  );
+  await settle();
+  Object.assign(budget, { isSpent, nextSlice });
+  assert.ok(opened.damaged.replace(unopened.kept));
+  assert.ok(follower.stored.isHeld);
+  await opened.store.endHolds();
+  for (let offset = 0; offset < 4; offset++) await follower.copy(offset, 2);
+  await follower.checkpoint();
+  const before = follower.disk.inspect((path) => path.startsWith(`${folder}/`));
+  gate.resolve();
+  await opening;
+  assert.deepEqual(
+    follower.disk.inspect((path) => path.startsWith(`${folder}/`)),
+    before,
+  );
+  assert.equal(follower.batches.length, 4);
 });

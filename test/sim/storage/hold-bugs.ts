@@ -61,7 +61,7 @@ export const holdBugs: readonly PlantedBug[] = [
   },
   {
     name: 'a start does not sync a log that ends at its checkpoint, so a rejected batch returns after the next crash',
-    file: 'broker/log/recovery/store-open.ts',
+    file: 'broker/log/recovery/store-replay.ts',
     find: 'opened.changed ||',
     replace: '',
     expects: removedRecordsReturn,

@@ -55,7 +55,7 @@ test('a broker replaces a replica that is damaged at its start only after it has
     const formerEpoch = brokerEpoch();
     await three.broker(follower).stop();
     const { disk } = machines[follower - 1]!;
-    disk.open(`/data/${topic}-0/${segmentName(0)}.log`, 'write').truncate(30);
+    disk.remove(`/data/${topic}-0/${segmentName(0)}.log`);
     const epochs: number[] = [];
     const rename = disk.rename.bind(disk);
     disk.rename = (from, to) => {

@@ -27,12 +27,12 @@ async function create(fixture: RepairFixture, replicas: number[], flushMode: str
 }
 
 /** Kills broker 1 between the truncation of the last record and its checkpoint. */
-async function killInTruncation({ cluster }: RepairFixture): Promise<void> {
+async function killInTruncation({ cluster }: RepairFixture, end = 2): Promise<void> {
   const replica = cluster.replica(1);
   const { truncator } = cluster.broker(1).storage.store;
   replica.resign();
-  void replica.rewrite(() => truncator.truncate(replica.stored, offset(2), 'uncommitted'));
-  await cluster.until(() => replica.stored.log.logEndOffset === 2);
+  void replica.rewrite(() => truncator.truncate(replica.stored, offset(end), 'uncommitted'));
+  await cluster.until(() => replica.stored.log.logEndOffset === end);
   cluster.kill(1);
 }
 
@@ -105,3 +105,19 @@ for (const [cause, { flushMode, apply }] of Object.entries(causes)) {
     },
   );
 }
+
+repairStory(
+  'after a truncation, a power cut and a lost checkpoint, the repair keeps the records of the write-ahead log',
+  ['alone'],
+  async (fixture) => {
+    await create(fixture, [1], 'durable');
+    await fixture.write('d');
+    await fixture.leaderOf().append(orders, [keyed('e')]);
+    await killInTruncation(fixture, 4);
+    fixture.cluster.cutPower(1);
+    causes['a lost checkpoint'].apply(fixture.disk);
+    await fixture.start();
+    assert.match(await repair(fixture), /after the repair: offsets 0 to 3\n/);
+    await fixture.assertContinuesAfter('a', 'b', 'c', 'd');
+  },
+);

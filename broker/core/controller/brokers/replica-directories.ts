@@ -3,7 +3,7 @@
 //
 // A Caudal broker uses this API to report damaged replicas: it assigns them to the lost directory. These replicas leave ISR and ELR, and
 // other brokers lead. The broker then copies them again. A replica is given up only if another one is in sync, or is in the ELR and
-// can lead at once. Each report begins a leader epoch, because the leader may just be adding the replica to the ISR.
+// can lead at once. Each report begins a leader epoch: release 0.5.0 also reports open logs, which a leader may just be adding to the ISR.
 
 import { brokerId, type BrokerId, type Uuid } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';

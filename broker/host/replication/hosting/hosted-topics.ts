@@ -1,5 +1,5 @@
 // Applies the metadata to this broker: the names and settings of its topics, and one replica for each partition that belongs here.
-// Existing replicas get their new roles at once (`../replica-roles.ts`). A damaged replica is replaced when the cluster does not need it.
+// Existing replicas get their new roles at once (`../replica-roles.ts`). A damaged log gets none until its repair (`../repair/unopened-repairs.ts`).
 //
 // Creating and dropping a log (`leaving-logs.ts`) costs much more, so a large change does that over several turns. Until its turn, a new
 // partition answers NOT_LEADER_OR_FOLLOWER. The order is kept: the logs of a deleted topic are dropped before those of a new topic of its
@@ -80,7 +80,7 @@ export class HostedTopics {
 
   #adviseRepairs(topic: HostedTopic): void {
     for (const index of topic.replicas.keys()) {
-      if (!this.#isUnopened(topic, index) || this.#damageOf(topic, index) !== 'irreplaceable') continue;
+      if (this.damageOf(topic, index) !== 'irreplaceable') continue;
       if (!topic.image.partitions[index]!.replicas.includes(this.#options.brokerId)) continue;
       const partition = `${topic.name}-${index}`;
       this.#options.logger.error('a damaged partition is offline, because no other replica is in sync', {
@@ -140,7 +140,7 @@ export class HostedTopics {
     // After the registration of this broker, the roles of all partitions can begin.
     if (this.#options.peers !== undefined && delta.brokers.changed.has(this.#options.brokerId))
       for (const topic of this.#byId.values())
-        for (const index of topic.replicas.keys()) this.#renewOrApplyRole(topic, index);
+        for (const index of topic.replicas.keys()) this.#applyRole(topic, index);
   }
 
   /** Topics may swap their names, or take that of a removed topic. So all logs lose their old names first. */
@@ -204,16 +204,6 @@ export class HostedTopics {
     topic.replicas[index] = isReplica ? present : undefined;
     if (isReplica && present === undefined)
       return this.#logChanges.run((isLate) => this.#host(topic, index, isLate));
-    this.#renewOrApplyRole(topic, index);
-  }
-
-  #renewOrApplyRole(topic: HostedTopic, index: number): void {
-    // The leader may have added a follower to the ISR since this image. Only a new epoch ends the proposals for its earlier fetches:
-    // a leader epoch, or the broker epoch for the fetches of the previous process.
-    const mayHaveJoined =
-      this.#options.peers?.isRegistered() === false ||
-      topic.replicas[index]?.followedEpoch === topic.image.partitions[index]!.leaderEpoch;
-    if (!mayHaveJoined && this.#damageOf(topic, index) === 'replaceable') return this.#renew(topic, index);
     this.#applyRole(topic, index);
   }
 
@@ -275,34 +265,39 @@ export class HostedTopics {
     this.#onLateLeader(topic, index);
   }
 
-  /** Damaged replicas that can be replaced once the controller has begun a leader epoch, with an ISR and an ELR that lack them. */
+  /** Damaged replicas that the controller must remove from the ISR and the ELR. */
   damagedReplicas(): readonly PartitionsOfTopic[] {
     return Array.from(this.#byId.values(), (topic) => ({
       topicId: topic.id,
       partitions: [...topic.replicas.keys()]
-        .filter((index) => this.#awaitsController(topic, index))
+        .filter((index) => this.damageOf(topic, index) === 'in-isr-or-elr')
         .map((index) => ({ index, partitionEpoch: topic.image.partitions[index]!.partitionEpoch })),
     })).filter(({ partitions }) => partitions.length > 0);
   }
 
-  #awaitsController(topic: HostedTopic, index: number): boolean {
-    const damage = this.#damageOf(topic, index);
-    // An unopened log needs no epoch. If its disk refuses the replacement, each further report would begin one.
-    return damage === 'in-isr-or-elr' || (damage === 'replaceable' && topic.replicas[index] !== undefined);
+  /** Undefined unless the start has found the log too damaged to be opened. */
+  damageOf(topic: HostedTopic, index: number): ReplicaDamage | undefined {
+    const image = topic.image.partitions[index];
+    return this.#isUnopened(topic, index) ? image && damageOf(image, this.#options.brokerId) : undefined;
   }
 
-  /** Undefined if the replica is not damaged. */
-  #damageOf(topic: HostedTopic, index: number): ReplicaDamage | undefined {
-    if (!this.#isUnopened(topic, index)) return undefined;
-    return damageOf(topic.image.partitions[index]!, this.#options.brokerId, false);
+  unopenedFolder(topicId: TopicId, index: number): string | undefined {
+    const topic = this.#byId.get(topicId);
+    return topic && this.#options.damaged.directoryOf(`${topic.name}-${index}`);
   }
 
-  #renew(topic: HostedTopic, index: number): void {
-    const replica = topic.replicas[index];
-    this.#options.logger.warn('a damaged replica is copied again', { partition: `${topic.name}-${index}` });
-    topic.replicas[index] = undefined;
-    if (replica !== undefined) return this.#leave(topic, index, replica);
+  /** Before, the metadata may not show that a leader has added the previous process of this broker to an ISR. */
+  get isRegistered(): boolean {
+    return this.#options.peers?.isRegistered() !== false;
+  }
+
+  /** Gives a repaired log its role. A log that is still damaged is replaced, if the cluster does not need it. Call it once `isRegistered`. */
+  afterRepair(topic: HostedTopic, index: number): void {
+    if (this.#byId.get(topic.id) !== topic) return;
+    const { damaged, logger } = this.#options;
     const identity = { topic: topic.name, topicId: topic.id, partition: index };
-    this.#leaving.dropUnopened(identity, () => this.#onLeft(topic, index));
+    if (this.damageOf(topic, index) === 'replaceable' && damaged.replace(identity))
+      logger.warn('a damaged replica is copied again', { partition: `${topic.name}-${index}` });
+    if (!this.#isUnopened(topic, index)) this.#onLeft(topic, index);
   }
 }

@@ -1,4 +1,4 @@
-// Drops the logs that leave this broker: those of moved, removed or damaged partitions, and those of deleted topics.
+// Drops the logs that leave this broker: those of moved or removed partitions, and those of deleted topics.
 // A partition may return, but gets no new log until the drop entry of its old one is durable in the write-ahead log.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
@@ -50,11 +50,6 @@ export class LeavingLogs {
     this.#roles.end(replica);
     const drop = (): void => this.#options.store.drop(stored, reason, onDropped);
     this.#work.run(drop, stored.log.segments.length);
-  }
-
-  /** For a log that is too damaged to be opened. */
-  dropUnopened(identity: PartitionIdentity, onLeft: () => void): void {
-    if (this.#options.damaged.replace(identity)) onLeft();
   }
 
   dropTopic(id: TopicId, replicas: readonly (Replica | undefined)[], keepsFolders: boolean): void {

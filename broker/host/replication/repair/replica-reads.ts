@@ -13,6 +13,7 @@ import { brokerStateOf } from '../../../core/metadata/brokers.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import type { PartitionIdentity } from '../../../log/log-store.ts';
 import { type BatchSource, type IntactBatches, unknownCompaction } from '../../../log/repair/batch-source.ts';
+import { readClosedFolders } from '../../../log/repair/closed-folders.ts';
 import { readIntactBatches } from '../../../log/repair/intact-batches.ts';
 import { SegmentChanged } from '../../../log/repair/segment-scan.ts';
 import type { BrokerCalls } from '../../broker-calls.ts';
@@ -37,7 +38,7 @@ function isCurrent(topic: HostedTopic | undefined, partition: number): boolean {
 }
 
 /** Undefined if this broker has no log of the partition, or cannot read it now. */
-async function readHere(
+async function readOpenLog(
   replicas: ReplicaManager,
   request: ReadReplicaRequest,
 ): Promise<IntactBatches | undefined> {
@@ -54,6 +55,19 @@ async function readHere(
     else if (!(error instanceof DiskError || error instanceof SegmentChanged)) throw error;
     return undefined;
   }
+}
+
+/** The open log answers first. A folder that is damaged or set aside may have what it lacks. */
+async function readHere(
+  replicas: ReplicaManager,
+  request: ReadReplicaRequest,
+): Promise<IntactBatches | undefined> {
+  const { topicId, partition, startOffset } = request;
+  const read = await readOpenLog(replicas, request);
+  if (read !== undefined && read.endOffset > startOffset) return read;
+  const { context } = replicas.store;
+  const unopened = replicas.hosted.unopenedFolder(topicId, partition);
+  return (await readClosedFolders(context, { topicId, partition, unopened }, request)) ?? read;
 }
 
 export async function readReplica(

@@ -1,0 +1,56 @@
+// Heals the replicas that the start could not open. Each one first tries to get its damaged batches from the other copies. If that fails, it
+// is copied again as soon as the cluster does not need it. Until then, the attempts go on with growing pauses.
+
+import { backoffMs } from '../../../../common/base/backoff.ts';
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
+import type { Tasks } from '../../../../common/flow/tasks.ts';
+import type { RecoveryPoint } from '../../../log/files/recovery-checkpoint.ts';
+import type { StoreWithDamage } from '../../../log/recovery/late-opening.ts';
+import { UnopenedRepair } from '../../../log/repair/unopened-repair.ts';
+import { replicaSources, type SourceOptions } from './replica-reads.ts';
+
+export interface UnopenedOptions extends SourceOptions {
+  readonly tasks: Tasks;
+  readonly logs: StoreWithDamage;
+}
+
+interface Attempts {
+  readonly repair: UnopenedRepair;
+  failures: number;
+  dueAt: number;
+}
+
+const logsAtOnceMax = 4;
+const passMs = 250;
+const retryMsMax = 30_000;
+
+/** It ends when no partition is damaged. Only a start finds such partitions. */
+export function healUnopened(options: UnopenedOptions): void {
+  const { replicas, tasks, logs } = options;
+  const { hosted } = replicas;
+  const { clock } = logs.store.context;
+  const byPartition = new Map<string, Attempts>();
+  const heal = async (kept: RecoveryPoint): Promise<void> => {
+    const { topicId, partition } = kept;
+    const topic = replicas.storedTopic(topicId);
+    const damage = topic && hosted.damageOf(topic, partition);
+    if (topic === undefined || damage === undefined || !hosted.isRegistered || tasks.isStopped) return;
+    const key = `${topicId}/${partition}`;
+    const attempts = byPartition.get(key) ?? { repair: new UnopenedRepair(logs), failures: 0, dueAt: 0 };
+    byPartition.set(key, attempts);
+    if (clock.monotonic() >= attempts.dueAt) {
+      await attempts.repair.attempt({
+        name: `${topic.name}-${partition}`,
+        config: topic.config,
+        sources: replicaSources(options, kept),
+        isIrreplaceable: damage === 'irreplaceable',
+      });
+      attempts.dueAt = clock.monotonic() + backoffMs(attempts.failures++, passMs, retryMsMax);
+    }
+    if (!tasks.isStopped) hosted.afterRepair(topic, partition);
+  };
+  tasks.repeat(0, async () => {
+    await processInParallel([...logs.checkpointer.kept.values()], () => logsAtOnceMax, heal);
+    return logs.damaged.size > 0 ? passMs : Infinity;
+  });
+}

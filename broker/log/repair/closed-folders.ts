@@ -1,0 +1,116 @@
+// Reads intact batches from the folders of a partition that no open log owns: one that a start has found damaged, and those that were
+// set aside. Such a folder may have the last copy of a batch. It may also have another history, which the receiver tells by the leader epoch.
+
+import { type Disk, DiskError } from '../../../common/port/disk.ts';
+import {
+  batchBaseOffset,
+  batchLastOffset,
+  batchLeaderEpoch,
+  firstHole,
+} from '../../../common/protocol/record-batch.ts';
+import { readFileIfAny } from '../files/atomic-file.ts';
+import { unreplayedName } from '../files/partition-folder.ts';
+import type { LogStoreContext, PartitionIdentity } from '../log-store.ts';
+import { offsetFormat } from '../segment/index-formats.ts';
+import { segmentBaseOffset, segmentName } from '../segment/segment.ts';
+import { StrayFolders } from '../stray-folders.ts';
+import { type IntactBatches, unknownCompaction, type WantedOffsets } from './batch-source.ts';
+import { type FileMark, isDamagedRange, scanPastDamage, withoutReadErrors } from './damage-scan.ts';
+import { answerBytes } from './intact-batches.ts';
+
+export interface ClosedFolders extends Omit<PartitionIdentity, 'topic'> {
+  /** The path of the folder that the start has found damaged. */
+  readonly unopened: string | undefined;
+}
+
+/** Ascending. Throws DiskError. */
+export const segmentBasesIn = (disk: Disk, folder: string): number[] =>
+  disk
+    .list(folder)
+    .flatMap(({ name }) => segmentBaseOffset(name, '.log') ?? [])
+    .sort((a, b) => a - b);
+
+/** A position before the batch with `offset`. The index is not verified, because the scan finds the next batch from anywhere. */
+function indexedStart(disk: Disk, folder: string, base: number, offset: number): FileMark {
+  const bytes = readFileIfAny(disk, `${folder}/${segmentName(base)}.index`) ?? new Uint8Array(0);
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  let position = 0;
+  for (let at = 0; at + offsetFormat.entryBytes <= bytes.length; at += offsetFormat.entryBytes) {
+    if (base + offsetFormat.offset(view, at) >= offset) break;
+    position = Math.max(position, offsetFormat.value(view, at));
+  }
+  return { position, offset: base };
+}
+
+async function readFile(
+  { disk, crc32c }: LogStoreContext,
+  path: string,
+  start: FileMark,
+  { startOffset, endOffset, dropsAborted }: WantedOffsets,
+): Promise<IntactBatches | undefined> {
+  const file = disk.open(path, 'read');
+  const batches: Uint8Array[] = [];
+  let next = startOffset;
+  let size = 0;
+  let isUnchanged = !dropsAborted;
+  try {
+    const reads = withoutReadErrors((into, position) => file.read(into, position));
+    const end = { position: file.size(), offset: Infinity };
+    for await (const step of scanPastDamage({ file: reads, crc32c, start, end })) {
+      if (isDamagedRange(step) && step.end.offset > startOffset) break;
+      if (isDamagedRange(step) || batchLastOffset(step.bytes, step.start) < startOffset) continue;
+      const batch = step.bytes.slice(step.start, step.start + step.length);
+      if (batchBaseOffset(batch, 0) >= endOffset || size >= answerBytes) break;
+      isUnchanged &&= firstHole(batch, next) === undefined;
+      batches.push(batch);
+      size += batch.length;
+      next = batchLastOffset(batch, 0) + 1;
+    }
+  } finally {
+    file.close();
+  }
+  if (batches.length === 0) return undefined;
+  const leaderEpoch = batchLeaderEpoch(batches.at(-1)!, 0);
+  const compactionEnd = isUnchanged ? 0 : unknownCompaction;
+  return { batches, endOffset: next, leaderEpoch, logStartOffset: 0, compactionEnd };
+}
+
+async function readFolder(
+  context: LogStoreContext,
+  folder: string,
+  wanted: WantedOffsets,
+): Promise<IntactBatches | undefined> {
+  const { disk } = context;
+  const base = segmentBasesIn(disk, folder).findLast((one) => one <= wanted.startOffset);
+  if (base !== undefined) {
+    const start = indexedStart(disk, folder, base, wanted.startOffset);
+    const found = await readFile(context, `${folder}/${segmentName(base)}.log`, start, wanted);
+    if (found !== undefined) return found;
+  }
+  return readFile(context, `${folder}/${unreplayedName}`, { position: 0, offset: 0 }, wanted);
+}
+
+/** A folder may go at any time, and a disk that fails has nothing to give. */
+function ignoreDiskError(error: unknown): undefined {
+  if (error instanceof DiskError) return undefined;
+  throw error;
+}
+
+/** If several folders have the offset, the one with the newest leader epoch answers. Never rejects. */
+export async function readClosedFolders(
+  context: LogStoreContext,
+  { topicId, partition, unopened }: ClosedFolders,
+  wanted: WantedOffsets,
+): Promise<IntactBatches | undefined> {
+  const strays = await Promise.try(() => new StrayFolders(context).of(topicId, partition)).catch(
+    ignoreDiskError,
+  );
+  const answers: IntactBatches[] = [];
+  for (const folder of [unopened ?? [], strays?.map(({ path }) => path) ?? []].flat()) {
+    const answer = await readFolder(context, folder, wanted).catch(ignoreDiskError);
+    if (answer !== undefined) answers.push(answer);
+  }
+  const compare = ({ batches: [a] }: IntactBatches, { batches: [b] }: IntactBatches): number =>
+    batchBaseOffset(a!, 0) - batchBaseOffset(b!, 0) || batchLeaderEpoch(b!, 0) - batchLeaderEpoch(a!, 0);
+  return answers.sort(compare)[0];
+}

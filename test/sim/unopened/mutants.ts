@@ -1,0 +1,97 @@
+/** Bugs in the repair and the late opening of damaged logs. They are planted to test that the stories and the storage model find them. */
+import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
+import { lostRecords, removedRecordsReturn } from '../storage/harms.ts';
+
+const repair = 'broker/log/repair/unopened-repair.ts';
+const lateOpening = 'broker/log/recovery/late-opening.ts';
+const saving = 'broker/log/recovery/unreplayed-batches.ts';
+const staysDamaged = /a replica stays damaged/;
+
+export const mutants: readonly PlantedBug[] = [
+  {
+    name: 'a start drops the batches of a damaged log',
+    file: saving,
+    find: 'saveBatches(saving, entry);',
+    replace: ';',
+    expects: /a retry is stored twice|acknowledged records are lost/,
+    words: ['onlyCopyIsOutOfSync'],
+  },
+  {
+    name: 'the saved batches are not synced',
+    file: saving,
+    find: 'await syncAndRelease(files.lease(path), 0);',
+    replace: '',
+    expects: staysDamaged,
+    words: ['crashInRewrite'],
+  },
+  {
+    name: 'a late opening forgets an unfinished truncation',
+    file: lateOpening,
+    find: 'recovery.truncatedTo ?? Infinity',
+    replace: 'Infinity',
+    expects: new RegExp(`${removedRecordsReturn.source}|${lostRecords.source}`),
+  },
+  {
+    name: 'a start saves batches that a truncation has removed',
+    file: saving,
+    find: 'if (group <= saving.outdatedGroup) return;',
+    replace: '',
+    expects: new RegExp(`${removedRecordsReturn.source}|${lostRecords.source}`),
+  },
+  {
+    name: 'a log is in service before its checkpoint',
+    file: lateOpening,
+    find: 'await checkpointer.run();',
+    replace: '',
+    expects: /acknowledged records are lost/,
+    words: ['powerCutAfterHealing'],
+  },
+  {
+    name: 'a late opening trusts the lists of aborts up to the saved batches',
+    file: lateOpening,
+    find: 'point: recovery.point,',
+    replace: 'point: kept,',
+    expects: /aborted records are read|a replica stays damaged/,
+    words: ['transactionsAreAborted'],
+  },
+  {
+    name: 'folders that were set aside give no batches',
+    file: 'broker/log/repair/closed-folders.ts',
+    find: 'strays?.map(({ path }) => path)',
+    replace: 'undefined',
+    expects: staysDamaged,
+    words: ['onlyCopyIsSetAside'],
+  },
+  {
+    name: 'a folder that cannot be opened gives no batches',
+    file: 'broker/log/repair/closed-folders.ts',
+    find: 'unopened ?? []',
+    replace: '[]',
+    expects: /a whole replica is copied|a replica stays damaged/,
+    words: ['allReplicasAreDamaged'],
+  },
+  {
+    name: 'a batch of any leader epoch overwrites the damage',
+    file: repair,
+    find: 'has(batchLeaderEpoch) &&',
+    replace: '',
+    expects: /a record of another history is served/,
+    words: ['staleCopyHasAnotherHistory'],
+  },
+  {
+    name: 'a segment is rewritten with the batches of any leader epoch',
+    file: repair,
+    find: 'leaderEpoch !== ownEpoch &&',
+    replace: 'false &&',
+    expects: /a record of another history is served/,
+    words: ['staleCopyHasAnotherHistory'],
+  },
+  {
+    name: 'a segment is rewritten before a checkpoint has forgotten its positions',
+    file: repair,
+    find: 'await logs.checkpointer.run();',
+    replace: '',
+    expects: /the log does not know that it is compacted|a replica stays damaged/,
+    words: ['crashInRewrite'],
+  },
+];

@@ -1,0 +1,36 @@
+/** Replicas that a start cannot open. `stories.ts` has the events. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isLongForm } from '../../support/length.ts';
+import { play, scenario } from '../scenario/scenario.ts';
+import * as stories from './stories.ts';
+
+scenario(
+  'all replicas heal after a crash, if each has damage in another batch',
+  stories.allReplicasAreDamaged,
+);
+scenario('a replica that is out of sync repairs the only one in sync', stories.onlyCopyIsOutOfSync);
+scenario('a healed replica keeps its next record through a power cut', stories.powerCutAfterHealing);
+scenario('a healed replica knows all its aborted transactions', stories.transactionsAreAborted);
+scenario('a folder that was set aside repairs a replica that cannot be opened', stories.onlyCopyIsSetAside);
+scenario('a folder that was set aside repairs an open log', stories.openLogNeedsSetAsideCopy);
+scenario('a follower gets only its damaged batch again', stories.unneededReplicaIsNotCopied);
+scenario('a batch of another leader epoch repairs nothing', stories.staleCopyHasAnotherHistory);
+scenario(
+  'a segment is written anew if the source has compacted the damaged batch',
+  stories.sourceHasCompacted,
+);
+scenario('damage in deleted records needs no copy', stories.damagedRecordsAreDeleted);
+
+for (const story of [stories.crashInOverwrite, stories.crashInRewrite])
+  test(`a repair goes on after a crash at its steps: ${story.name}`, async () => {
+    let crashes = 0;
+    for (let step = 0, hasCrashed = true; hasCrashed; step += isLongForm ? 0.5 : 5.5) {
+      await play(
+        1,
+        async (actors) => void (hasCrashed = await story(actors, Math.floor(step), step % 1 > 0)),
+      );
+      crashes++;
+    }
+    assert.ok(crashes > 2);
+  });
