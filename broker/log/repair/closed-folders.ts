@@ -13,7 +13,7 @@ import { unreplayedName } from '../files/partition-folder.ts';
 import type { LogStoreContext, PartitionIdentity } from '../log-store.ts';
 import { offsetFormat } from '../segment/index-formats.ts';
 import { segmentBaseOffset, segmentName } from '../segment/segment.ts';
-import { StrayFolders } from '../stray-folders.ts';
+import { StrayFolders } from '../repair/stray-folders.ts';
 import { type IntactBatches, unknownCompaction, type WantedOffsets } from './batch-source.ts';
 import { type FileMark, isDamagedRange, scanPastDamage, withoutReadErrors } from './damage-scan.ts';
 import { answerBytes } from './intact-batches.ts';
