@@ -134,3 +134,19 @@ for (const [ofController, ofLeader, ofTopic, eligible] of [
     cluster.fence(3);
     assert.deepEqual(cluster.partition().eligibleLeaderReplicas, eligible);
   });
+
+for (const [place, eligible] of [
+  ["the controller's file", []],
+  ['the topic', [3]],
+  ['the cluster', [3]],
+] as const)
+  test(`a leader of another release has the ELR [${eligible.join()}] if ${place} has the minimum 2`, () => {
+    const cluster = new ClusterFixture(0, {}, file('2'));
+    join(cluster, [1, 3], featuresWith(file('2')));
+    join(cluster, [2], older);
+    if (place === 'the cluster') alterBroker(cluster, '', setting, '2');
+    cluster.create('t', [2, 1, 3], place === 'the topic' ? { [setting]: '2' } : {});
+    cluster.fence(1);
+    cluster.fence(3);
+    assert.deepEqual(cluster.partition().eligibleLeaderReplicas, eligible);
+  });

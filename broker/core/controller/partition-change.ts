@@ -24,7 +24,6 @@ import { withLoss } from '../../../common/protocol/history/possible-losses.ts';
 import { brokerStateOf, type BrokersImage } from '../metadata/brokers.ts';
 import type { TopicConfig } from '../config/config-tables.ts';
 import {
-  followsReplicas,
   isReassigning,
   minIsrOf,
   noLeader,
@@ -143,10 +142,13 @@ export function partitionChange(
   return record;
 }
 
-/** The leader commits nothing while the ISR is smaller. A leader of another release does not know the default that follows the replicas. */
+/**
+ * The leader commits nothing while the ISR is smaller. A leader of Apache Kafka, or of a release before 0.5.0, does not tell its start
+ * settings. So it may commit alone, unless the metadata has a value for it.
+ */
 function leaderMinIsr(partition: PartitionImage, { config, minInsyncOfBrokers }: PartitionFacts): number {
   const here = config.minInsyncReplicas;
-  const ofLeader = minInsyncOfBrokers?.get(partition.leader) ?? (here === followsReplicas ? 1 : here);
+  const ofLeader = minInsyncOfBrokers === undefined ? here : (minInsyncOfBrokers.get(partition.leader) ?? 1);
   return Math.min(minIsrOf(partition, here), minIsrOf(partition, ofLeader));
 }
 
