@@ -38,7 +38,7 @@ function previewOf({ topic, ranges, unread }: RecordDeletionPlan): string {
 /** The message of a failure says how far the deletion came, because it cannot be undone. */
 async function execute(cluster: Cluster, plan: RecordDeletionPlan): Promise<void> {
   const done: number[] = [];
-  for (const range of plan.ranges) {
+  for (const range of [...plan.ranges, ...plan.repeated]) {
     try {
       await deleteRecords(cluster, plan, range);
     } catch (error) {
@@ -71,7 +71,7 @@ export async function deleteRecordsCommand(
   const deletes = !dryRun && ranges.length > 0;
   if (deletes && !yes && !(await confirmed(`${isText ? '' : preview}Delete these records for good?`)))
     throw new CommandError('nothing was deleted');
-  if (deletes) await execute(cluster, plan);
+  if (!dryRun) await execute(cluster, plan);
   const result = `${deletes ? 'Deleted' : 'Would delete'} these records of topic ${topic}.\n`;
   const text = await render(output, {
     value: { name: topic, deleted: deletes, ranges, unread, hasAllGroups },

@@ -108,16 +108,15 @@ export class InSyncReplicas {
     return lowest;
   }
 
-  /** The lowest log start offset in the ISR. */
-  startOffset(own: number): number {
-    return Math.min(own, ...this.#inSync.map(({ logStartOffset }) => logStartOffset));
+  /** The lowest log start offset in the ISR, and of the followers that are about to join. -1 while one has not fetched yet. */
+  committableStart(own: number): number {
+    const counted = this.#followers.filter(({ id, isAwaited }) => isAwaited || this.mayContain(id));
+    return Math.min(own, ...counted.map(({ logStartOffset }) => logStartOffset));
   }
 
-  /** Returns the ISR with the followers that have everything below `neededOffset`, or undefined if there are none to add. */
-  withCaughtUp(neededOffset: number, mayJoin: (one: FollowerProgress) => boolean): BrokerId[] | undefined {
-    const added = this.#followers.filter(
-      (one) => one.replicatedOffset >= neededOffset && !this.committed.includes(one.id) && mayJoin(one),
-    );
+  /** Returns the ISR with these followers, or undefined if it has all of them. */
+  with(isAdded: (one: FollowerProgress) => boolean): BrokerId[] | undefined {
+    const added = this.#followers.filter((one) => !this.committed.includes(one.id) && isAdded(one));
     return added.length === 0 ? undefined : [...this.committed, ...added.map(({ id }) => id)];
   }
 

@@ -86,10 +86,8 @@ export class FoldSurvey {
     // From the phase `gone` on, coordinators send no markers to a closed partition. So all transactions with records here must have ended
     // before. A transaction without records here may still add a marker, which only moves the end offset.
     const isStable = log.producers.transactions.firstOffset(leader.highWatermark) === Infinity;
-    // A power cut would undo a pending start, and nothing deletes the records again in the phase `gone`.
-    const isEmpty =
-      leader.replicatedStartOffset >= endOf(fold, leader.partition) &&
-      leader.stored.pendingStart === undefined;
+    // A power cut would undo an uncommitted start, and nothing deletes the records again in the phase `gone`.
+    const isEmpty = leader.committedStartOffset >= endOf(fold, leader.partition);
     return {
       isDone: isEmpty && isStable && leader.knowsHighWatermark,
       offset: leader.highWatermark,

@@ -3,7 +3,6 @@
 
 import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';
-import type { InSyncReplicas } from '../../core/partition/isr.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import { type Ack, AckQueue, type AckWaiter } from './ack-queue.ts';
 
@@ -14,7 +13,6 @@ export interface WaitingProducers {
 
 export class LeaderAcks {
   readonly #stored: StoredPartition;
-  readonly #isr: InSyncReplicas;
   /** Requests with acks=all, and coordinators. */
   readonly #commits = new AckQueue();
   /** Requests with acks=1. */
@@ -23,9 +21,8 @@ export class LeaderAcks {
   readonly #starts = new AckQueue();
   #refusal: 'disk' | 'leader' | undefined;
 
-  constructor(stored: StoredPartition, isr: InSyncReplicas) {
+  constructor(stored: StoredPartition) {
     this.#stored = stored;
-    this.#isr = isr;
   }
 
   get hasWaitingCommits(): boolean {
@@ -44,10 +41,9 @@ export class LeaderAcks {
     this.#await(this.#ownWrites, offset, waiter, slot);
   }
 
-  /** Calls the waiter when all in-sync replicas have the current log start offset, possibly before this method returns. */
-  awaitStart(waiter: AckWaiter, slot: number): void {
-    this.#await(this.#starts, this.#stored.log.logStartOffset, waiter, slot);
-    this.acknowledgeStarts();
+  /** Only for `PartitionLeader.awaitStart`. */
+  awaitStart(offset: Offset, waiter: AckWaiter): void {
+    this.#await(this.#starts, offset, waiter, 0);
   }
 
   #await(queue: AckQueue, offset: Offset, waiter: AckWaiter, slot: number): void {
@@ -68,13 +64,13 @@ export class LeaderAcks {
     this.#ownWrites.acknowledge(this.#stored.acknowledgeableOffset);
   }
 
-  acknowledgeStarts(): void {
-    if (this.#starts.isEmpty) return;
-    this.#starts.acknowledge(this.#isr.startOffset(this.#stored.log.logStartOffset) as Offset);
+  acknowledgeStarts(committedStart: Offset): void {
+    this.#starts.acknowledge(committedStart);
   }
 
   onTooFewReplicas(): void {
     this.#commits.refuse(this.#stored.highWatermark, 'too-few-replicas');
+    this.#starts.refuse(-1, 'too-few-replicas');
   }
 
   /** The disk rejected the records from `from` on. */

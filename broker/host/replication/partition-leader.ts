@@ -4,6 +4,7 @@
  * 1. Facts that appends, reads and features ask for.
  * 2. The high watermark: the lowest replicated offset in the ISR. That of this broker is `StoredPartition.acknowledgeableOffset`, and that
  *    of a follower is its fetch offset. It does not advance while the ISR is smaller than `min.insync.replicas`.
+ *    The committed start offset follows the same rules, for the deletion of records.
  * 3. Changes of the ISR. The leader proposes one at a time, and the controller decides.
  *
  * `isr` has the progress of the followers, and `acks` has the waiting requests. These are refused when the epoch ends, except for producers
@@ -51,7 +52,7 @@ export interface FollowerWatch {
   onWaitingWrite(leader: PartitionLeader): void;
   /** The follower has caught up. Returns true if it joins the ISR now. */
   admit(leader: PartitionLeader, follower: FollowerProgress): boolean;
-  /** Lets the high watermark wait for an admitted follower, for a limited time. */
+  /** Lets the high watermark and the committed start offset wait for an admitted follower, for a limited time. */
   awaitJoin(leader: PartitionLeader, follower: FollowerProgress): void;
 }
 
@@ -84,6 +85,9 @@ export class PartitionLeader implements RuledLeader {
   readonly rules: LeaderRules;
   /** Records below this offset are older than this leader epoch. */
   readonly #epochStart: Offset;
+  /** An earlier leader may have committed a start offset up to this one. */
+  readonly #inheritedStart: Offset;
+  #committedStart = 0 as Offset;
   readonly #ownTail: UnprovenTail | undefined;
   #image: PartitionImage;
   #verifications: TransactionVerifications | undefined;
@@ -110,12 +114,13 @@ export class PartitionLeader implements RuledLeader {
     const offset = mayHaveTail ? replica.unprovenOffsetAt(image.leaderEpoch) : undefined;
     this.#ownTail = offset === undefined ? undefined : { leaderEpoch: image.leaderEpoch, offset };
     this.#epochStart = replica.stored.log.logEndOffset;
+    this.#inheritedStart = replica.stored.log.logStartOffset;
     this.firstInheritedTransaction = replica.stored.log.producers.transactions.firstOpen ?? Infinity;
     // So new records, and with them new transactions, are above the high watermark and the last stable offset.
     assert(replica.highWatermark <= this.#epochStart, 'a leader appends only above the high watermark');
     this.#image = image;
     this.isr = new InSyncReplicas(image);
-    this.acks = new LeaderAcks(this.stored, this.isr);
+    this.acks = new LeaderAcks(this.stored);
     if (replica.offline) this.acks.close('disk');
     this.#setFollowers();
   }
@@ -198,9 +203,9 @@ export class PartitionLeader implements RuledLeader {
     return this.isr.committed.length === this.#image.replicas.length && this.isSettled(0);
   }
 
-  /** The lowest log start offset in the ISR. */
-  get replicatedStartOffset(): Offset {
-    return this.isr.startOffset(this.stored.log.logStartOffset) as Offset;
+  /** No clean election brings back a record below this offset. It is durable on all members of the ISR and the ELR. */
+  get committedStartOffset(): Offset {
+    return this.#committedStart;
   }
 
   /** True if other brokers have a replica. */
@@ -244,6 +249,14 @@ export class PartitionLeader implements RuledLeader {
     if (this.hasFollowers) this.#context.lateFollowers?.onWaitingWrite(this);
   }
 
+  /** Calls the waiter when the current log start offset is committed, possibly before this method returns. */
+  awaitStart(waiter: AckWaiter): void {
+    const { logStartOffset } = this.stored.log;
+    if (!this.#hasEnded && logStartOffset <= this.#committedStart) return waiter.onAcknowledged(0);
+    if (this.isUnderMinIsr()) return waiter.onRefused(0, 'too-few-replicas');
+    this.acks.awaitStart(logStartOffset, waiter);
+  }
+
   /** The producers of the previous epoch wait on in this one. */
   inherit({ commits, ownWrites }: WaitingProducers): void {
     for (const { offset, waiter, slot } of commits) this.awaitAck(offset, waiter, slot);
@@ -251,7 +264,7 @@ export class PartitionLeader implements RuledLeader {
     if (this.isUnderMinIsr()) this.acks.onTooFewReplicas();
   }
 
-  /** This broker can acknowledge more records. */
+  /** This broker can acknowledge more records, or a new log start offset. */
   onProgress(): void {
     this.#advance();
     this.acks.acknowledgeOwnWrites();
@@ -260,10 +273,20 @@ export class PartitionLeader implements RuledLeader {
   #advance(): void {
     if (this.unnotedTail !== undefined) return;
     if (this.isUnderMinIsr()) return;
+    this.#commitStart();
     const committed = this.isr.committableOffset(this.stored.acknowledgeableOffset) as Offset;
     if (!this.#replica.advanceHighWatermark(committed)) return;
     this.acks.acknowledgeCommits();
     this.fetches.wake();
+  }
+
+  #commitStart(): void {
+    const { log, pendingStart } = this.stored;
+    if (this.#committedStart >= log.logStartOffset || pendingStart !== undefined) return;
+    const start = this.isr.committableStart(log.logStartOffset) as Offset;
+    if (start <= this.#committedStart) return;
+    this.#committedStart = start;
+    this.acks.acknowledgeStarts(start);
   }
 
   /** The partition has changed within this leader epoch. */
@@ -285,7 +308,6 @@ export class PartitionLeader implements RuledLeader {
   }
 
   #onIsrCommitted(): void {
-    this.acks.acknowledgeStarts();
     this.#advance();
     if (this.isUnderMinIsr()) this.acks.onTooFewReplicas();
     this.#addCaughtUp();
@@ -304,7 +326,6 @@ export class PartitionLeader implements RuledLeader {
   onIsrRefused(): void {
     assert(!this.#hasEnded && this.isr.proposed !== undefined, 'only a pending proposal is refused');
     this.isr.withdraw();
-    this.acks.acknowledgeStarts();
     this.#advance();
   }
 
@@ -321,7 +342,6 @@ export class PartitionLeader implements RuledLeader {
     const fetchOffset = position.fetchOffset as Offset;
     const { logStartOffset } = position;
     follower.onFetch({ fetchOffset, logStartOffset, brokerEpoch, logEndOffset, now });
-    this.acks.acknowledgeStarts();
     if (this.isr.mayContain(follower.id)) return this.#advance();
     follower.fetchedOutsideAt = now;
     this.#addCaughtUp();
@@ -330,21 +350,20 @@ export class PartitionLeader implements RuledLeader {
   #addCaughtUp(): void {
     if (this.isr.proposed !== undefined || this.#hasEnded) return;
     const needed = Math.max(this.highWatermark, this.#epochStart);
-    const { log } = this.stored;
-    // Objects below the start may be deleted already. A leader with a lower start could not serve its first records.
-    const neededStart = log.remote === undefined ? -1 : log.logStartOffset;
+    const neededStart = Math.max(this.#committedStart, this.#inheritedStart);
     const brokers = this.#context.brokers();
     const now = this.#context.clock.monotonic();
+    const isCaughtUp = ({ replicatedOffset, logStartOffset }: FollowerProgress): boolean =>
+      replicatedOffset >= needed && logStartOffset >= neededStart;
     const mayJoin = (follower: FollowerProgress): boolean =>
       follower.asksToJoin(now) &&
-      follower.logStartOffset >= neededStart &&
       brokerStateOf(brokers, follower.id) === 'active' &&
       brokers.get(follower.id)?.epoch === follower.brokerEpoch &&
       this.#context.lateFollowers?.admit(this, follower) !== false;
     for (const follower of this.isr.followers)
-      if (follower.replicatedOffset < needed && follower.mayBeAwaited(now) && mayJoin(follower))
+      if (!isCaughtUp(follower) && follower.mayBeAwaited(now) && mayJoin(follower))
         this.#context.lateFollowers?.awaitJoin(this, follower);
-    this.#propose(this.isr.withCaughtUp(needed, mayJoin));
+    this.#propose(this.isr.with((follower) => isCaughtUp(follower) && mayJoin(follower)));
   }
 
   /** Proposes the ISR without the followers that have not kept up for `lagMaxMs`. If a proposal is pending, sends it again. */
@@ -369,7 +388,6 @@ export class PartitionLeader implements RuledLeader {
   #propose(isr: readonly BrokerId[] | undefined): void {
     if (isr === undefined) return;
     this.isr.propose(isr);
-    this.acks.acknowledgeStarts();
     this.#context.proposals.propose(this);
   }
 

@@ -197,6 +197,7 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
   }
 
   onStartMoved(): void {
+    this.onProgress();
     this.fetches.wake();
   }
 

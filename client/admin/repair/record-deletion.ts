@@ -45,6 +45,8 @@ export interface UnreadRange extends DeletedRange {
 export interface RecordDeletionPlan extends ShownTopic {
   /** Partitions that have nothing to delete are left out. */
   readonly ranges: readonly DeletedRange[];
+  /** Empty ranges of the other partitions. An earlier attempt may have moved their start without a confirmation. */
+  readonly repeated: readonly DeletedRange[];
   readonly unread: readonly UnreadRange[];
   /** False if a coordinator is away. Its groups are then missing from `unread`. */
   readonly hasAllGroups: boolean;
@@ -69,6 +71,9 @@ const mirroredAdvice = 'delete the records in the source cluster, and the copy f
 
 /** DeleteRecords has no field for a reason, so this text names all that a plan does not rule out. */
 const refusalDetail = `the topic is mirrored, or belongs to the schema registry. If it is mirrored, ${mirroredAdvice}`;
+
+const unconfirmedDetail =
+  'fewer replicas are in sync than min.insync.replicas requires, so the deleted records can return; repeat the deletion when enough replicas are in sync';
 
 /** Refuses a mirrored topic before a person confirms a plan. If the mirrors cannot be described, the leader refuses the deletion later. */
 export async function requireUnmirrored(cluster: Cluster, topic: string): Promise<void> {
@@ -96,7 +101,7 @@ async function rangesOf(
   // The ends come before the times. So a record that arrives in between is not taken for an old one.
   const ends = await offsetsAt(latestTimestamp);
   const atTime = before.kind === 'timestamp' ? await offsetsAt(before.timestampMs) : undefined;
-  return partitions.flatMap((partition) => {
+  return partitions.map((partition) => {
     const first = starts.get(partition)!;
     const end = ends.get(partition)!;
     if (before.kind === 'offset' && before.offset > end)
@@ -108,7 +113,7 @@ async function rangesOf(
       );
     const found = before.kind === 'offset' ? before.offset : (atTime?.get(partition) ?? -1);
     const kept = found < 0 ? end : found;
-    return kept > first ? [{ partition, first, last: kept - 1 }] : [];
+    return { partition, first, last: kept - 1 };
   });
 }
 
@@ -156,8 +161,10 @@ export async function planRecordDeletion(
   if (partition !== undefined && !all.includes(partition))
     throw new ApiError(errorCode.INVALID_PARTITIONS, `topic ${topic}`, `there is no partition ${partition}`);
   await requireDeletePolicy(cluster, topic);
-  const ranges = await rangesOf(cluster, query, partition === undefined ? all : [partition]);
-  return { ...route, ranges, ...(await unreadOf(cluster, topic, ranges)) };
+  const found = await rangesOf(cluster, query, partition === undefined ? all : [partition]);
+  const ranges = found.filter(({ first, last }) => last >= first);
+  const repeated = found.filter(({ first, last }) => last < first && last >= 0);
+  return { ...route, ranges, repeated, ...(await unreadOf(cluster, topic, ranges)) };
 }
 
 /** Deletes one range of a plan. Rejects with ApiError, also if its offsets may have other records by now. */
@@ -181,6 +188,8 @@ export function deleteRecords(
     const code = response.topics[0]?.partitions[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
     if (code === changedSincePlan) throw new ChangedSincePlanError(`${topic}-${partition}`);
     if (code === errorCode.POLICY_VIOLATION) throw new PartitionError(code, topic, partition, refusalDetail);
+    if (code === errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
+      throw new PartitionError(code, topic, partition, unconfirmedDetail);
     if (code !== errorCode.NONE) throw new PartitionError(code, topic, partition);
   });
 }

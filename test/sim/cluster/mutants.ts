@@ -1,6 +1,7 @@
 /** Bugs that are planted in whole brokers to test that the random runs and the stories find them. */
 import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 import { clientBugs } from './client-bugs.ts';
+import { deletionBugs } from './deletion-bugs.ts';
 
 const sessions = 'broker/host/controller/broker-sessions.ts';
 const life = 'broker/host/membership/broker-lifecycle.ts';
@@ -10,6 +11,15 @@ const lacksCommitted = /is in the ISR (?:or ELR )?of \S+, and lacks committed re
 
 export const mutants: readonly PlantedBug[] = [
   ...clientBugs,
+  ...deletionBugs,
+  {
+    name: 'the controller takes its own min.insync.replicas for that of an unknown leader',
+    file: 'broker/core/controller/partition-change.ts',
+    find: 'minInsyncOfBrokers.get(partition.leader) ?? 1',
+    replace: 'minInsyncOfBrokers.get(partition.leader) ?? here',
+    expects: lacksCommitted,
+    words: ['leaderWithUnknownMinimum'],
+  },
   {
     name: 'a follower truncates its log to its high watermark',
     file: `${host}/replica.ts`,
@@ -45,8 +55,8 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a follower joins the ISR before it has the committed records',
-    file: 'broker/core/partition/isr.ts',
-    find: 'one.replicatedOffset >= neededOffset && ',
+    file: `${host}/partition-leader.ts`,
+    find: 'replicatedOffset >= needed && ',
     replace: '',
     expects: lacksCommitted,
     words: ['followerOfUnsureLeader'],

@@ -2,7 +2,9 @@
 import { type Actors, frequentSnapshots } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { BrokerAgreement } from './broker-agreement.ts';
+import * as deletions from './deletion-stories.ts';
 import * as life from './life-stories.ts';
+import { leaderWithUnknownMinimum } from './older-leader-story.ts';
 import { ReplicaInvariants } from './replica-invariants.ts';
 import * as replicas from './replica-stories.ts';
 
@@ -36,6 +38,18 @@ export const stories: Readonly<Record<string, Story>> = {
   'a consumer gets no record that is not durable yet': replicas.readDuringFlush,
   'the retry of a batch that still waits for a follower is stored once': replicas.retryOfWaitingBatch,
   'a write waits on for the followers that a reassignment keeps': replicas.writeAcrossEpochs,
+  'a leader that does not tell its min.insync.replicas has no ELR': leaderWithUnknownMinimum,
+  'DeleteRecords and its retries are not confirmed below min.insync.replicas': deletions.deletionBelowMinimum,
+  'a waiting DeleteRecords fails when the ISR becomes too small': deletions.shrinkDuringDeletion,
+  'a follower joins the ISR only with a confirmed deletion': deletions.joinAfterDeletion,
+  'a follower joins the ISR of a new leader only with the deletions of the earlier one':
+    deletions.joinOfNewLeader,
+  'DeleteRecords waits for a follower that is only proposed for the ISR': deletions.deletionDuringProposal,
+  'a follower reports no start offset to a new leader before it is durable': deletions.startAcrossEpochs,
+  'DeleteRecords gets a retriable error until a new leader knows the high watermark':
+    deletions.deletionAtUnsureLeader,
+  'a distant follower joins the ISR while the start offset moves all the time':
+    deletions.joinUnderMovingStart,
 };
 
 export const settings: readonly string[] = [frequentSnapshots];

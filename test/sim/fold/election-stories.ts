@@ -49,12 +49,16 @@ export async function eligibleReplicaMissesDrain(actors: Actors): Promise<void> 
   await topic.send({ partition: 1, value: 'deleted' });
   await topic.change(1, 'drain');
   await cluster.stop(3);
-  await topic.change(1, 'gone', 0);
+  await topic.change(1, 'drain', 0);
+  await cluster.until(() => cluster.log(2, orders, 1).logStartOffset === 1);
+  await cluster.world.sleep(3_000);
+  assert.equal(topic.fold!.phase, 'drain', 'the drain waits until the deletion is committed');
   assert.deepEqual(cluster.partitions()[1]!.eligibleLeaderReplicas, [3]);
   await cluster.stop(2);
   await cluster.start([3]);
   await cluster.until(() => topic.leaderOf(1) === 3);
   await cluster.start([2]);
+  await topic.until('gone');
   assert.equal(await topic.askGrowth(2), 'NONE');
   await cluster.world.sleep(3_000);
   assert.deepEqual(await topic.values(1), [], 'the reopened partition is empty');

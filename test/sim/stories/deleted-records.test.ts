@@ -9,6 +9,7 @@ import {
 } from '../../../common/protocol/generated/delete-records.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
+import { scenario, twoInSync } from '../scenario/scenario.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { simEpochMs } from '../world/sim-clock.ts';
 import { askBroker } from '../world/sim-request.ts';
@@ -98,3 +99,15 @@ test('a replica that is behind the log start offset catches up, also if that off
     assert.deepEqual([three.isInSync(topic), startAt(three, 3)], [true, 4]);
   });
 });
+
+for (const flushMode of ['durable', 'replicated'])
+  scenario(`a confirmed deletion survives a power cut of all replicas: ${flushMode}`, async (actors) => {
+    const { cluster, client } = actors;
+    await cluster.create(topic, [2, 3], { ...twoInSync, 'flush.mode': flushMode });
+    for (const value of ['a', 'b', 'c']) await client.write(2, value);
+    assert.deepEqual(await client.at(2).deleteRecords(topic, 2), { errorCode: 0, lowWatermark: 2 });
+    cluster.cutPower(2, 3);
+    await cluster.start([2, 3]);
+    await cluster.untilWhole();
+    assert.deepEqual([startAt(cluster, 2), startAt(cluster, 3)], [2, 2]);
+  });

@@ -88,9 +88,8 @@ export class PartitionFill {
     this.#fillGap(endOffset, -1);
     this.#abortTransactions();
     await this.#commit();
-    // `replicatedStartOffset` is the lowest log start offset in the ISR. The fill waits for it, so that a new leader
-    // has the planned start too.
-    await this.#until(() => leader.replicatedStartOffset >= startOffset || !leader.hasFollowers);
+    // A new leader must have the planned start too.
+    await this.#until(() => leader.committedStartOffset >= startOffset);
     const { log } = leader.stored;
     assert(
       log.logStartOffset >= startOffset && log.logEndOffset >= endOffset,

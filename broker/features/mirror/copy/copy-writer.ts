@@ -171,11 +171,10 @@ export class CopyWriter implements AckWaiter {
     return this.#start.problem;
   }
 
-  /** True if all in-sync replicas have the whole copy, and its start. */
+  /** True if the whole copy and its start are committed. */
   get isCommitted(): boolean {
     const leader = this.#leader;
-    const hasStart =
-      leader.replicatedStartOffset >= this.#start.wanted && leader.stored.pendingStart === undefined;
+    const hasStart = leader.committedStartOffset >= this.#start.wanted;
     return this.isIntact && leader.highWatermark === this.#end && hasStart;
   }
 

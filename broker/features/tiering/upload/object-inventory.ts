@@ -136,15 +136,9 @@ export class ObjectInventory {
     return this.#kept?.hasWrongInvalidations === true;
   }
 
-  /**
-   * The log start offset that every replica which can be elected has. It is 0 while the ISR is too small, because
-   * replicas outside of the ISR can then be elected. It is also 0 while a new start is not durable (`pendingStart`).
-   */
+  /** The log start offset that every replica which can be elected has. */
   get #confirmedStart(): number {
-    const { leader } = this.place;
-    return leader.isUnderMinIsr() || leader.stored.pendingStart !== undefined
-      ? 0
-      : Math.max(0, leader.replicatedStartOffset);
+    return this.place.leader.committedStartOffset;
   }
 
   /** Objects that end at or below this offset may be deleted. */

@@ -25,14 +25,18 @@ export class FollowedStart {
   readonly #replica: ShortenedReplica;
   readonly #context: StartContext;
   readonly #listener: StartListener;
-  /** The log start offset has moved, and is not durable yet. */
-  isPending = false;
+  #isMoving = false;
   #firstBatch: { readonly baseOffset: Offset; readonly leaderStart: number } | undefined;
 
   constructor(replica: ShortenedReplica, context: StartContext, listener: StartListener) {
     this.#replica = replica;
     this.#context = context;
     this.#listener = listener;
+  }
+
+  /** True until a new log start offset is durable, also if it has moved in an earlier leader epoch. */
+  get isPending(): boolean {
+    return this.#isMoving || this.#replica.stored.pendingStart !== undefined;
   }
 
   /** The log end offset. But a log that is empty at the start of the leader's first batch must ask for the leader's start. */
@@ -62,9 +66,9 @@ export class FollowedStart {
     const start = Math.min(leaderStart, stored.log.writtenOffset) as Offset;
     if (start <= stored.log.logStartOffset) return false;
     const { store, logger, onStartMoved } = this.#context;
-    this.isPending = true;
+    this.#isMoving = true;
     const onEnd = (): void => {
-      this.isPending = false;
+      this.#isMoving = false;
       onStartMoved(stored);
       this.#listener.onProgress();
     };

@@ -1,12 +1,15 @@
 // DeleteRecords (key 21), versions 0-2. Advances the log start offset to the given offset, or to the high watermark for -1.
-// `lowWatermark` in the response is the new log start offset. All in-sync replicas have it on their disks before the response is sent, so
-// that deleted records do not return with the next leader.
+// `lowWatermark` in the response is the committed start offset, so deleted records do not return with the next leader.
+//
+// Below `min.insync.replicas`, the start moves too, because a full disk may be the reason for the missing replicas. But the response is the
+// retriable NOT_ENOUGH_REPLICAS_AFTER_APPEND, because a member of the ELR could lead without that start.
 //
 // Invariant: a large request takes several turns, but deletes only records that were committed when its handler began.
 //
 // Errors: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION for a topic without `delete` in its cleanup policy, for a
 // reserved partition and for the topic of the schema registry, INVALID_TOPIC_EXCEPTION for an internal topic, REQUEST_TIMED_OUT if the replicas
 // take longer than `timeoutMs`, INCONSISTENT_TOPIC_ID if the request executes a plan that has shown other records.
+// LEADER_NOT_AVAILABLE if the result depends on a high watermark that a new leader does not know yet.
 
 import { monotonicAdd, offset as toOffset } from '../../../../common/base/brand.ts';
 import { agreementOf } from '../../../../common/base/history/position.ts';
@@ -51,16 +54,20 @@ const refused = (partitionIndex: number, code: ErrorCode): DeleteRecordsResponse
   lowWatermark: -1,
 });
 
+type Watermark = Pick<PartitionLeader, 'highWatermark' | 'knowsHighWatermark'>;
+
 /** The high watermarks before the first deletion. Each leader epoch of each topic has its own `PartitionLeader`. */
-type FirstWatermarks = ReadonlyMap<PartitionLeader, number>;
+type FirstWatermarks = ReadonlyMap<PartitionLeader, Watermark>;
 
 function watermarksOf(replicas: ReplicaManager, topics: DeleteRecordsRequest['topics']): FirstWatermarks {
-  const watermarks = new Map<PartitionLeader, number>();
+  const watermarks = new Map<PartitionLeader, Watermark>();
   for (const { name, partitions } of topics) {
     const topic = replicas.visibleTopicByName(name);
     for (const { partitionIndex } of partitions) {
       const leader = topic?.replicas[partitionIndex]?.leader;
-      if (leader !== undefined) watermarks.set(leader, leader.highWatermark);
+      if (leader === undefined) continue;
+      const { highWatermark, knowsHighWatermark } = leader;
+      watermarks.set(leader, { highWatermark, knowsHighWatermark });
     }
   }
   return watermarks;
@@ -101,12 +108,15 @@ function deleteRecords(
   if (!topic.config.cleanupPolicy.includes('delete') || isOwnedByRegistry(dependencies.image(), topic.name))
     return refused(partitionIndex, errorCode.POLICY_VIOLATION);
   if (partition.isReserved) return refused(partitionIndex, errorCode.POLICY_VIOLATION);
-  const highWatermark = watermarks.get(partition);
+  const watermark = watermarks.get(partition);
   // After an election, or in another topic with this name, the same offsets can hold other records.
-  if (highWatermark === undefined) return refused(partitionIndex, errorCode.NOT_LEADER_OR_FOLLOWER);
+  if (watermark === undefined) return refused(partitionIndex, errorCode.NOT_LEADER_OR_FOLLOWER);
+  const { highWatermark, knowsHighWatermark } = watermark;
   const target = asked.offset === toHighWatermark ? highWatermark : asked.offset;
   if (asked.shown !== undefined && hasOtherRecords(asked.shown, topic, partition, target))
     return refused(partitionIndex, changedSincePlan);
+  if (!knowsHighWatermark && (asked.offset === toHighWatermark || target > highWatermark))
+    return refused(partitionIndex, errorCode.LEADER_NOT_AVAILABLE);
   if (target < 0 || target > highWatermark) return refused(partitionIndex, errorCode.OFFSET_OUT_OF_RANGE);
   if (!partition.isWritable) return refused(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);
   return moveStart(dependencies, { partition, partitionIndex, target, timeoutMs });
@@ -135,10 +145,10 @@ async function moveStart(
   await dependencies.retain(partition);
   const code = await replication;
   if (code !== errorCode.NONE) return refused(partitionIndex, code);
-  return { partitionIndex, errorCode: errorCode.NONE, lowWatermark: stored.log.logStartOffset };
+  return { partitionIndex, errorCode: errorCode.NONE, lowWatermark: partition.committedStartOffset };
 }
 
-/** Resolves when all in-sync replicas have the log start offset, with an error code if that fails. */
+/** Resolves when the log start offset is committed, with an error code if that fails. */
 function untilReplicated(
   { deadlines, clock }: DeleteRecordsDependencies,
   partition: PartitionLeader,
@@ -152,13 +162,10 @@ function untilReplicated(
       deadlines.remove(waiter, deadlineSlot);
       resolve(code);
     };
-    partition.acks.awaitStart(
-      {
-        onAcknowledged: () => settle(errorCode.NONE),
-        onRefused: (_, reason) => settle(ackErrorCode[reason]),
-      },
-      0,
-    );
+    partition.awaitStart({
+      onAcknowledged: () => settle(errorCode.NONE),
+      onRefused: (_, reason) => settle(ackErrorCode[reason]),
+    });
   });
 }
 

@@ -116,7 +116,8 @@ export async function confirmDeletion({ fixture, cluster }: Desk, shown: ShownDe
   fixture.note(`deletes the offsets ${range.first} to ${range.last} of ${history.name}`);
   history.release(records, 'deletion');
   const isDone = (await attempted(deleteRecords(cluster, plan, range).then(() => true))) ?? false;
-  if (!isDone) await fixture.world.sleep(requestLifeMs(fixture));
+  if (isDone) history.confirmedStart = Math.max(history.confirmedStart, range.last + 1);
+  else await fixture.world.sleep(requestLifeMs(fixture));
   return isDone;
 }
 

@@ -85,6 +85,8 @@ export class PartitionHistory {
   wasTiered = false;
   /** The topic has had `remote.log.copy.disable`. */
   wasUncopied = false;
+  /** The highest offset that a confirmed DeleteRecords has named. */
+  confirmedStart = 0;
   /** The start of the log after the last restore. */
   restoredStart = 0;
   /** The leader in the highest epoch. */
@@ -250,6 +252,10 @@ export class PartitionHistory {
       this.#adopt(leader, machine, topic);
     }
     this.hasChanged ||= leader.isUnclean;
+    // A mirror makes the log follow another cluster, which may have the records.
+    const isSameHistory = isNewest && !this.hasChanged && topic.image.mirror === undefined;
+    if (isSameHistory && log.logStartOffset < this.confirmedStart)
+      throw new Violation(`a clean election brings back the deleted records of ${this.name}`);
     const { records } = this.#branches.findLast(({ firstEpoch }) => firstEpoch <= leaderEpoch)!;
     const term = { leader, machine, topic, records, written: log.writtenOffset, start: 0, localStart: 0 };
     this.#terms.set(leader, term);
