@@ -26,6 +26,7 @@ import { start } from './rows/start.ts';
 import { unsyncedReplay } from './rows/unsynced-replay.ts';
 import { writeCosts } from './rows/writes.ts';
 import { busyLogs, killedBusyLogs } from './volumes/busy-logs.ts';
+import { scrubbedWrites } from './volumes/scrubbed-writes.ts';
 import { truncatingFailover } from './volumes/truncating-failover.ts';
 
 export const experiments: readonly Experiment[] = [
@@ -58,6 +59,7 @@ export const experiments: readonly Experiment[] = [
   operatorRows,
   truncatingFailover,
   killedBusyLogs,
+  scrubbedWrites,
 ].flat();
 
 /** Applies the options ROWS and ONLY. */

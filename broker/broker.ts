@@ -67,6 +67,7 @@ import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { producePart, producePath } from './parts/produce.ts';
 import { producerBudgetPart } from './parts/producer-budget.ts';
 import { repairsPart } from './parts/repairs.ts';
+import { type ScrubPart, scrubPart } from './parts/scrub.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 import { undeletePart } from './parts/undelete.ts';
 import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
@@ -120,6 +121,7 @@ export class Broker {
   readonly partitionVerifier: PartitionsPart['partitionVerifier'];
   readonly tiered: TieredStorage | undefined;
   readonly bucketStatus: () => BucketStatus;
+  readonly scrubStatus: ScrubPart['scrubStatus'];
   readonly changes: ChangesPart['changes'];
   readonly groups: GroupsPart['groups'];
   readonly control: GroupsPart['control'];
@@ -158,7 +160,8 @@ export class Broker {
     const { housekeeping } = this.#add(
       backgroundPart(context, partitions, protection.retention, this.#parts),
     );
-    this.#add(repairsPart(context, partitions, housekeeping));
+    const repairs = this.#add(repairsPart(context, partitions, housekeeping));
+    this.scrubStatus = this.#add(scrubPart(context, partitions, repairs)).scrubStatus;
     const { sessions, readPath } = this.#add(dataPart(context, partitions, housekeeping));
     const shareGroups = this.#add(shareGroupsPart(context, partitions, { groups, shareState, readPath }));
     this.#add(groupsAheadPart(context, partitions, protection, shareGroups));

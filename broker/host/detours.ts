@@ -44,6 +44,7 @@ export const relayedApis: ReadonlySet<string> = new Set([
   'SavePartitions',
   'SurveyFold',
   'SurveyMirror',
+  'VerifyReplica',
   'WriteShareGroupState',
   'WriteTxnMarkers',
 ]);

@@ -2,9 +2,13 @@
 
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { replacedTopicsIn } from '../core/removal/replaced-topics.ts';
+import { BrokerCalls } from '../host/broker-calls.ts';
 import { transactionTopic } from '../host/coordinator/internal-topics.ts';
 import { PartitionVerifier } from '../host/coordinator/partition-verifier.ts';
 import type { BrokerMembership } from '../host/membership/broker-membership.ts';
+import { type OnDemand, onDemand } from '../host/on-demand.ts';
+import { LastCopies } from '../host/replication/read-back/last-copies.ts';
+import type { ReadBack } from '../host/replication/read-back/read-back.ts';
 import { LeaderOffsets } from '../host/replication/read/leader-offsets.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
 import { TimestampLookups } from '../host/replication/read/timestamp-lookups.ts';
@@ -38,6 +42,8 @@ export interface PartitionsPart<Tier extends RemoteTier = RemoteTier> extends Pa
   readonly coordinatorReads: ReadPath;
   /** For small reads that no client waits for, such as the age of a record. */
   readonly backgroundReads: ReadPath;
+  readonly readBack: OnDemand<ReadBack>;
+  readonly lastCopies: LastCopies;
 }
 
 export const diskFaults = { online: undefined, full: 'full-disk', offline: 'failed-disk' } as const;
@@ -50,6 +56,7 @@ export function partitionsPart<Tier extends RemoteTier>(
   const { store, pool } = storage;
   const replication = cluster.replication?.({ config, pool, store });
   const tiering = (): Tier | undefined => tiered;
+  const { calls, ...readBacks } = readBackOf(context);
   const replicas = new ReplicaManager({
     ...ports,
     tasks: context.tasks.child('replicas'),
@@ -58,6 +65,7 @@ export function partitionsPart<Tier extends RemoteTier>(
     topicConfig: (topic) => configs.topicConfig(metadata.image(), topic),
     damaged: storage.damaged,
     isReplaced: (topicId) => replacedTopicsIn(metadata.image()).has(topicId),
+    lastCopies: readBacks.lastCopies,
     tiering,
     reportRecovery: (leader) => void reportOwnRecovery(cluster, brokerId, leader),
     peers: replication,
@@ -71,8 +79,7 @@ export function partitionsPart<Tier extends RemoteTier>(
       config,
     },
     {
-      diskFault: () =>
-        node?.sickDisk.countsAsFailed === true ? diskFaults.offline : diskFaults[store.state],
+      diskFault: () => diskFaults[node?.sickDisk.countsAsFailed === true ? 'offline' : store.state],
       damagedReplicas: () => replicas.hosted.damagedReplicas(),
     },
   );
@@ -92,6 +99,7 @@ export function partitionsPart<Tier extends RemoteTier>(
     partitionVerifier,
     coordinatorReads: reads(storageLimits.coordinatorLoadsMax),
     backgroundReads: reads(storageLimits.lagReadsMax),
+    ...readBacks,
     start: () => replicas.hosted.load(metadata.image()),
     observe(registry) {
       const sources = { metadata, configs, replicas, storage, quorum: node?.quorum };
@@ -105,10 +113,24 @@ export function partitionsPart<Tier extends RemoteTier>(
       replicas.hosted.refreshConfigs(ofBrokers ? topicNames(replicas) : ofTopics);
     },
     stop() {
-      for (const one of [replicas.hosted, replication, partitionVerifier, leaderOffsets, newerLeaders])
+      for (const one of [replicas.hosted, replication, partitionVerifier, leaderOffsets, newerLeaders, calls])
         one?.close();
     },
   };
+}
+
+function readBackOf(
+  context: BrokerContext,
+): Pick<PartitionsPart, 'readBack' | 'lastCopies'> & { readonly calls: BrokerCalls } {
+  const { brokerId, metadata, cluster, storage, clock, image } = context;
+  const tasks = context.tasks.child('read-back');
+  const calls = new BrokerCalls({ brokerId, metadata, peers: cluster.peers?.('read-back') });
+  const readBack = onDemand({
+    importCode: () => import('../host/replication/read-back/read-back.ts'),
+    create: (code) => new code.ReadBack({ store: storage.store, tasks, calls }),
+    stop: () => undefined,
+  });
+  return { readBack, calls, lastCopies: new LastCopies({ brokerId, clock, tasks, image, calls, readBack }) };
 }
 
 function connectSickDisk(

@@ -187,6 +187,7 @@ export class BrokerProcess {
       },
       overview: () => this.#overview(),
       safety: () => this.#safety(),
+      scrub: async () => this.#broker?.scrubStatus(),
       bucket: () => this.#broker?.bucketStatus(),
       validationFindings: () => this.#broker?.validationFindings(),
       metricsText: () => prometheusText(this.#metrics),

@@ -36,7 +36,7 @@ export function statusText(status: ClusterStatus, balance?: DescribeBalanceRespo
     ...(quorum === undefined ? [] : [quorumTable(quorum)]),
     brokersText(status, balance),
     weak.length === 0
-      ? `All ${partitions} partitions are ${status.singleCopyTopics.length === 0 ? 'replicated' : 'available'}.\n`
+      ? allPartitionsText(status)
       : `Partitions that need attention: ${weak.length} of ${partitions}\n${bounded(
           ['TOPIC', 'PARTITION', 'STATE', 'LEADER', 'REPLICAS', 'ISR'],
           weak.toSorted(worstFirst).map(({ topic, partition, state, leader, replicas, isr }) => {
@@ -45,13 +45,21 @@ export function statusText(status: ClusterStatus, balance?: DescribeBalanceRespo
           }),
         )}${internalNote(status)}`,
     ...damagedText(status),
+    ...quarantinedText(status),
     ...singleCopyText(status),
     ...oneDiskText(status),
     ...(moves.length === 0 ? [] : [movesText(moves, balance)]),
     ...(balance === undefined ? [] : balancerBlocks(balance, isWide)),
     ...lossesText(status),
+    ...scrubText(status),
   ];
   return blocks.join('\n');
+}
+
+function allPartitionsText({ partitions, singleCopyTopics, scrubs = [] }: ClusterStatus): string {
+  if (scrubs.some(({ quarantinedPartitions }) => quarantinedPartitions.length > 0))
+    return `All ${partitions} partitions have a leader.\n`;
+  return `All ${partitions} partitions are ${singleCopyTopics.length === 0 ? 'replicated' : 'available'}.\n`;
 }
 
 function namesText(names: readonly string[], count: number): string {
@@ -67,6 +75,35 @@ function damagedText({ weakPartitions }: ClusterStatus): string[] {
     `Partitions that are damaged on their leader: ${namesText(names, names.length)}\n` +
       `No other replica is in sync. To repair a partition, ${advice}.\n`,
   ];
+}
+
+function quarantinedText({ scrubs = [] }: ClusterStatus): string[] {
+  const names = scrubs.flatMap(({ broker, quarantinedPartitions }) =>
+    quarantinedPartitions.map((name) => `${name} on broker ${broker}`),
+  );
+  if (names.length === 0) return [];
+  return [
+    `Partitions with damaged records that are not repaired: ${namesText(names, names.length)}\n` +
+      'Consumers may stop at these records. `caudal topic verify TOPIC` shows their offsets.\n',
+  ];
+}
+
+/** A new cluster has nothing to tell. */
+function scrubText({ scrubs = [] }: ClusterStatus): string[] {
+  const hasNews = scrubs.some(
+    (one) => one.oldestCheckAgeMs !== null || one.repairedRanges + one.leavingLogs > 0,
+  );
+  const rows = scrubs.map(
+    ({ broker, oldestCheckAgeMs: ageMs, repairedRanges, repairedBytes, leavingLogs }) => [
+      broker,
+      ageMs === null ? '-' : `${durationText(ageMs)} ago`,
+      repairedRanges,
+      repairedBytes,
+      leavingLogs,
+    ],
+  );
+  const header = ['BROKER', 'OLDEST-CHECK', 'REPAIRED-RANGES', 'REPAIRED-BYTES', 'LEAVING-LOGS'];
+  return hasNews ? [`Checks of stored records:\n${table(header, rows)}`] : [];
 }
 
 function singleCopyText({ singleCopyTopics: topics, brokers }: ClusterStatus): string[] {

@@ -6,6 +6,7 @@ import type { Cluster } from '../../client/cluster.ts';
 import { balanceIfAny } from '../../client/admin/balance/optional-balance.ts';
 import { type ClusterStatus, clusterStatus } from '../../client/admin/cluster-status.ts';
 import type { MirrorView } from '../../client/admin/mirrors.ts';
+import { scrubStatuses } from '../../client/admin/repair/scrub-statuses.ts';
 import {
   type KeptStatus,
   keptStatus,
@@ -32,8 +33,10 @@ export async function statusCommand(
     status = await clusterStatus(cluster, status);
   }
   const mirrors = await mirrorsToMention(cluster);
-  const extras = { ...(await keptStatus(cluster)), balance: await balanceBeside(cluster, status) };
-  process.stdout.write(await renderStatus(options.output, status, mirrors, extras));
+  const running = status.brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id);
+  const [kept, scrubs] = await Promise.all([keptStatus(cluster), scrubStatuses(cluster, running)]);
+  const extras = { ...kept, balance: await balanceBeside(cluster, status) };
+  process.stdout.write(await renderStatus(options.output, { ...status, scrubs }, mirrors, extras));
   if (await lacksController(cluster, status))
     printMessage('the metadata quorum has no leader, so this is only the last state that the broker knows');
 }

@@ -10,6 +10,7 @@ import type { DeleteRecordsOptions } from '../topic/delete-records.ts';
 import type { PurgeOptions, UndeleteOptions } from '../topic/deleted.ts';
 import type { ElectLeaderOptions } from '../topic/elect-leader.ts';
 import type { MoveOptions } from '../topic/move.ts';
+import type { VerifyOptions } from '../topic/verify.ts';
 import {
   newClientCommand as verb,
   type ClusterVerbOptions as Common,
@@ -33,7 +34,8 @@ export function topicCommand(): Command {
     .addCommand(undeleteVerb())
     .addCommand(purgeVerb())
     .addCommand(moveVerb())
-    .addCommand(electLeaderVerb());
+    .addCommand(electLeaderVerb())
+    .addCommand(verifyVerb());
 }
 
 function listVerb(): Command {
@@ -238,5 +240,27 @@ function electLeaderVerb(): Command {
     .action(async (name: string, options: Common & ElectLeaderOptions) => {
       const { electLeaderCommand } = await import('../topic/elect-leader.ts');
       await withCluster(options, (cluster) => electLeaderCommand(cluster, name, options));
+    });
+}
+
+const verifyExitCodes = `
+Exit codes:
+  0  all replicas are intact, or were repaired
+  3  damage is not repaired
+  4  some replicas could not be checked`;
+
+function verifyVerb(): Command {
+  return verb('verify', 'read all replicas of a topic from the disks now, and repair damage')
+    .argument('<name>', 'name of the topic')
+    .option(
+      '--repair-wait <seconds>',
+      'how long to wait for the repair of a damaged range',
+      parseInteger({ min: 0, max: 86_400 }),
+      60,
+    )
+    .addHelpText('after', verifyExitCodes)
+    .action(async (name: string, options: Common & VerifyOptions) => {
+      const { verifyCommand } = await import('../topic/verify.ts');
+      await withCluster(options, (cluster) => verifyCommand(cluster, name, options));
     });
 }

@@ -11,6 +11,7 @@ import {
 import { listMoves, type Move } from './moves.ts';
 import { describeQuorum, type QuorumDescription } from './quorum-description.ts';
 import { damagedAmong } from './repair/damaged-partitions.ts';
+import type { BrokerScrubStatus } from './repair/scrub-statuses.ts';
 import type { BrokerProblem } from '../../common/admin-api/broker-problem.ts';
 import { RequestTimeoutError } from '../errors.ts';
 
@@ -53,6 +54,8 @@ export interface ClusterStatus {
   readonly stoppingLosses?: readonly StoppingLoss[] | undefined;
   readonly brokerProblems?: readonly BrokerProblem[] | undefined;
   readonly oneDiskTopics?: OneDiskTopics | undefined;
+  /** Of the brokers that tell them. `clusterStatus` does not ask for them. */
+  readonly scrubs?: readonly BrokerScrubStatus[];
 }
 
 /** `earlier` is the previous result, if there is one. It gives the remaining time of moves. */

@@ -73,6 +73,8 @@ export interface BrokerDisk {
   readonly storedBytes: number;
   /** Size of the kept records, without routine ones. */
   readonly keptBytes: number;
+  /** The logs of moved partitions that wait until their new replica is read back. */
+  readonly leavingLogs?: number;
 }
 
 /** The file system of a broker's volume. */

@@ -27,6 +27,7 @@ import { describeBalance } from '../../client/admin/balance/requests.ts';
 import { deletedTopicsOn } from '../../client/admin/deleted-topics.ts';
 import { featureLevelsOf, setFeatureLevel } from '../../client/admin/features.ts';
 import { describeKeptRecordsApi } from '../../common/protocol/generated/describe-kept-records.ts';
+import { describeScrubApi } from '../../common/protocol/generated/describe-scrub.ts';
 import { describeLogDirsApi } from '../../common/protocol/generated/describe-log-dirs.ts';
 import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
@@ -104,6 +105,14 @@ async function keptBytesAt(connection: Connection): Promise<number> {
   const response = await connection.request(describeKeptRecordsApi, { topic: null, listsBucket: false });
   if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, 'the kept records');
   return response.entries.reduce((sum, one) => sum + (one.isInBucket || one.isRoutine ? 0 : one.bytes), 0);
+}
+
+/** Releases before 0.6.0 delete such logs at once. */
+async function leavingLogsAt(connection: Connection): Promise<number> {
+  if (!connection.serves(describeScrubApi)) return 0;
+  const response = await connection.request(describeScrubApi, {});
+  if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, 'the scrubber');
+  return response.leavingLogs;
 }
 
 /** The safety routes leave out deleted topics, which no client misses. But an undelete needs their records. */
@@ -194,14 +203,18 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
   }
 
   async disk(address: BrokerAddress): Promise<BrokerDisk | undefined> {
-    const [{ results }, keptBytes] = await this.#connected(address, (connection) =>
-      Promise.all([connection.request(describeLogDirsApi, { topics: null }), keptBytesAt(connection)]),
+    const [{ results }, keptBytes, leavingLogs] = await this.#connected(address, (connection) =>
+      Promise.all([
+        connection.request(describeLogDirsApi, { topics: null }),
+        keptBytesAt(connection),
+        leavingLogsAt(connection),
+      ]),
     );
     const [folder] = results;
     if (folder?.errorCode !== errorCode.NONE || folder.usableBytes < 0) return undefined;
     const replicas = folder.topics.flatMap(({ partitions }) => partitions);
     const storedBytes = replicas.reduce((sum, { partitionSize }) => sum + partitionSize, 0);
-    return { storedBytes, keptBytes };
+    return { storedBytes, keptBytes, leavingLogs };
   }
 
   async space(address: BrokerAddress): Promise<VolumeSpace | undefined> {

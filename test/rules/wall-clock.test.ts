@@ -43,6 +43,7 @@ const readings: Readonly<Record<string, number>> = {
   'log/kept/entry-builder.ts': 3,
   'log/kept/kept-store.ts': 1,
   'log/log-store.ts': 4,
+  'log/scrub/scrubber.ts': 1,
   'log/segment/segment-swap.ts': 1,
   'log/segment/segment.ts': 3,
   'log/segment/undated-segments.ts': 1,

@@ -47,7 +47,7 @@ export const supportedFeatures: readonly SupportedFeature[] = [
 
 /**
  * Level 1 serves Caudal's own APIs between brokers, level 2 also DescribeCompaction, level 3 also FillPartitions. Level 4 has detours,
- * and level 5 ReadReplica. It is never finalized, so nodes without it can always join.
+ * and level 5 ReadReplica and VerifyReplica. It is never finalized, so nodes without it can always join.
  */
 export const ownApisVersion = 'caudal.api.version';
 

@@ -1,6 +1,7 @@
 // Scans a segment of an open log past its damage (`damage-scan.ts`). The log tells what no checksum covers: the leader epoch of each
 // batch, the offsets around each gap, and the end of the segment.
 
+import type { DiskFile } from '../../../common/port/disk.ts';
 import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -29,6 +30,8 @@ export interface SegmentScanOptions {
   readonly before?: readonly [column: keyof IndexEntry, target: number];
   /** Reads from the device, and not from the page cache. */
   readonly isUncached?: boolean;
+  /** Replaces both kinds of read. */
+  readonly read?: (file: DiskFile, into: Uint8Array, position: number) => Promise<number>;
 }
 
 /** Returns a function that throws SegmentChanged if positions in the segment are no longer valid. Call it after each `await`. */
@@ -79,7 +82,7 @@ async function withoutGaps(segment: Segment, { start, end, reason }: DamagedRang
 export async function* scanSegment(
   log: PartitionLog,
   segment: Segment,
-  { before, isUncached = false }: SegmentScanOptions = {},
+  { before, isUncached = false, read }: SegmentScanOptions = {},
 ): AsyncGenerator<ScannedBatch | DamagedRange, void, undefined> {
   const requireSame = watchSegment(log, segment);
   requireSame();
@@ -87,7 +90,9 @@ export async function* scanSegment(
   using lease = segment.size > 0 ? log.context.files.lease(segment.logPath) : undefined;
   const options: DamageScanOptions = {
     file: withoutReadErrors(async (into, position) => {
-      const count = await lease!.file[isUncached ? 'readUncached' : 'read'](into, position);
+      const { file } = lease!;
+      const count = await (read?.(file, into, position) ??
+        file[isUncached ? 'readUncached' : 'read'](into, position));
       requireSame();
       return count;
     }),

@@ -271,6 +271,10 @@ export const storageMetrics: Readonly<
     | 'diskState'
     | 'clockError'
     | 'quarantined'
+    | 'oldestCheck'
+    | 'scrubbedBytes'
+    | 'repairedRanges'
+    | 'repairedBytes'
     | 'damaged'
     | 'openFiles'
     | 'diskReads'
@@ -330,6 +334,16 @@ export const storageMetrics: Readonly<
     'Ranges of the log below its recovery point with a wrong checksum.',
     partition,
   ),
+  oldestCheck: gauge(
+    'caudal_scrub_oldest_check_age_seconds',
+    'Time since the start of the last round of the scrubber that has read all batches intact. It is missing until the first such round, and for ten minutes after a start.',
+  ),
+  scrubbedBytes: counter(
+    'caudal_scrub_verified_bytes_total',
+    'Bytes of intact batches that the scrubber has read.',
+  ),
+  repairedRanges: counter('caudal_repaired_ranges_total', 'Damaged ranges of logs that were repaired.'),
+  repairedBytes: counter('caudal_repaired_bytes_total', 'Bytes of these ranges.'),
   openFiles: gauge('caudal_log_open_files', 'Open log files.'),
   diskReads: counter('caudal_disk_read_bytes_total', 'Bytes read from segment files.'),
   sentBytes: counter(

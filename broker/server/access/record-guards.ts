@@ -21,6 +21,10 @@ import type {
   OffsetForLeaderEpochResponse,
 } from '../../../common/protocol/generated/offset-for-leader-epoch.ts';
 import type { ProduceRequest, ProduceResponse } from '../../../common/protocol/generated/produce.ts';
+import type {
+  VerifyReplicaRequest,
+  VerifyReplicaResponse,
+} from '../../../common/protocol/generated/verify-replica.ts';
 import { after, denial, each, type Guard, succeeded, whole } from './guard.ts';
 
 /** The batches tell whether a request is transactional. A forged one would leave out its transactional id (CVE-2018-17196). */
@@ -65,5 +69,14 @@ export const deleteRecords: Guard<DeleteRecordsRequest, DeleteRecordsResponse> =
     for (const { name, partitions } of topics)
       for (const { partitionIndex, lowWatermark } of succeeded(partitions))
         call.onChanged(`Topic:${name}`, `partition ${partitionIndex} starts at offset ${lowWatermark}`);
+  },
+);
+
+/** It costs what a read of the topic costs. Only a broker may ask for a deleted topic. */
+export const verifyReplica: Guard<VerifyReplicaRequest, VerifyReplicaResponse> = whole(
+  ({ topicId }, call) => {
+    if (call.allows('ClusterAction', 'Cluster')) return undefined;
+    const name = call.topics.visibleById.get(topicId)?.name;
+    return name === undefined ? errorCode.UNKNOWN_TOPIC_ID : denial(call, 'Read', 'Topic', name);
   },
 );

@@ -14,7 +14,7 @@ import type { BrokerDisk } from '../broker-admin.ts';
 import { type ClusterFacts, hasAnnotation, type Member, serves } from '../facts.ts';
 import * as names from '../objects/names.ts';
 import { lackOfSpace } from '../removal/lack-of-space.ts';
-import { type Objection, objectionTo } from '../removal/removal-check.ts';
+import { hasLeavingLogs, type Objection, objectionTo } from '../removal/removal-check.ts';
 import type { Step } from './steps.ts';
 
 export interface ScalePlan {
@@ -135,6 +135,8 @@ export function scalePlan(cluster: BrokerCluster, facts: ClusterFacts): ScalePla
       const replicas = overview?.brokers.find((each) => each.id === id)?.replicas ?? 0;
       if (replicas === 0 && keepsRecords(id, facts))
         return `Broker ${id} has kept records, and leaves at their deadline; see caudal kept list.`;
+      if (replicas === 0 && hasLeavingLogs(id, facts))
+        return `Broker ${id} waits until its moved partitions are read back; see caudal cluster status.`;
       return `Broker ${id} moves its replicas to the others: ${replicas} are left.`;
     }),
     ...removed.map(({ id }) => `Broker ${id} stops.`),

@@ -37,7 +37,7 @@ async function settingOf(name: string): Promise<Setting> {
 
 test('disk returns no stored or kept bytes for a new broker', async () => {
   assert.equal(await admin.copiedBytes(address, 1), 0);
-  assert.deepEqual(await admin.disk(address), { storedBytes: 0, keptBytes: 0 });
+  assert.deepEqual(await admin.disk(address), { storedBytes: 0, keptBytes: 0, leavingLogs: 0 });
 });
 
 test('a healthy broker has no offline partitions', async () => {

@@ -47,6 +47,8 @@ import { destroyKeptRecordsApi } from '../../../common/protocol/generated/destro
 import { readKeptRecordsApi } from '../../../common/protocol/generated/read-kept-records.ts';
 import { describeDeletedTopicsApi } from '../../../common/protocol/generated/describe-deleted-topics.ts';
 import { undeleteTopicsApi } from '../../../common/protocol/generated/undelete-topics.ts';
+import { describeScrubApi } from '../../../common/protocol/generated/describe-scrub.ts';
+import { verifyReplicaApi } from '../../../common/protocol/generated/verify-replica.ts';
 import { importScramCredentialsApi } from '../../../common/protocol/generated/import-scram-credentials.ts';
 import { purgeTopicsApi } from '../../../common/protocol/generated/purge-topics.ts';
 
@@ -371,6 +373,21 @@ test('a deleted topic is listed, undeleted and purged only with the rights on it
         ['PurgeTopics', 'Topic:mine', `id ${topicId}`],
       ],
     );
+  }));
+
+test('a replica is verified with Read on its topic, and the scrubber is described with Describe on the cluster', () =>
+  play([forEve('Topic', 'salaries', 'Describe')], async (fixture) => {
+    const request = { topicId: fixture.idOf('salaries'), partition: 0, startOffset: 0, endOffset: 9 };
+    const verify = async (): Promise<unknown[]> => {
+      const answer = await fixture.eve(verifyReplicaApi, 0, request);
+      return [errorsIn(answer), answer.nextOffset];
+    };
+    assert.deepEqual(await verify(), [denied, 0]);
+    await createAcls(fixture.admin.cluster, [forEve('Topic', 'salaries', 'Read')]);
+    assert.deepEqual(await verify(), [[], 1]);
+    await deleteTopics(fixture.admin.cluster, ['salaries']);
+    assert.deepEqual(await verify(), [['UNKNOWN_TOPIC_ID'], 0]);
+    assert.deepEqual(errorsIn(await fixture.eve(describeScrubApi, 0, {})), ['CLUSTER_AUTHORIZATION_FAILED']);
   }));
 
 test('kept records are listed with Describe, read with Read and destroyed with Delete on the name of their deleted topic', () =>

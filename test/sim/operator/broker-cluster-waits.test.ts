@@ -140,3 +140,21 @@ test('volumes grow during a repair', async () => {
   await fixture.run(30);
   assert.equal(fixture.condition('StorageMatches'), 'True AsAsked');
 });
+
+test('a drained broker stays until the new replicas of its partitions are read back', async () => {
+  const fixture = await started({ replicas: 4 });
+  const volume = fixture.brokers.volumes.get('a/data-orders-4-0')!;
+  const staysAfterPasses = async (): Promise<boolean> => {
+    for (let round = 0; round < 10; round++) {
+      await fixture.driver.elapse(10_000);
+      fixture.workloads.step();
+    }
+    return fixture.kubernetes.all<Pod>(pods).some(({ metadata }) => metadata.name === 'orders-4-0');
+  };
+  volume.leavingLogs = 1;
+  fixture.edit(() => ({ replicas: 3 }));
+  assert.equal(await staysAfterPasses(), true);
+  assert.match(fixture.message('Reconciling'), /Broker 4 waits until its moved partitions are read back/);
+  volume.leavingLogs = 0;
+  assert.equal(await staysAfterPasses(), false);
+});

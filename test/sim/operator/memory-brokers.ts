@@ -39,6 +39,7 @@ interface Volume {
   /** Replicas that the broker has. A drained one loses them. */
   replicas?: number;
   keptBytes?: number;
+  leavingLogs?: number;
   /** Undefined means `the-cluster`. */
   readonly clusterId?: string;
   readonly altered: Map<string, string>;
@@ -220,8 +221,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   }
 
   async disk({ host }: BrokerAddress): Promise<BrokerDisk> {
-    const { replicas = 0, keptBytes = 0 } = this.#volumeOf(this.#at(host).id) ?? {};
-    return { storedBytes: replicas * 1e9, keptBytes };
+    const { replicas = 0, keptBytes = 0, leavingLogs = 0 } = this.#volumeOf(this.#at(host).id) ?? {};
+    return { storedBytes: replicas * 1e9, keptBytes, leavingLogs };
   }
 
   async space({ host }: BrokerAddress): Promise<VolumeSpace> {

@@ -416,6 +416,26 @@ export const brokerLogConfigDefinitions = [
       'Longest time for which the broker sends stored records again without verifying their checksums, while their pages are in the page cache. It counts from their append or their last verification. With 0, the broker does not use sendfile, and verifies all bytes that it reads from a file before it sends them.',
   },
   {
+    name: 'caudal.scrub.bytes.per.second',
+    type: 'long',
+    default: '4194304',
+    valid: { min: 0 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation:
+      'Highest rate at which the scrubber reads stored batches from the disk, to find damage. It reads less from a slow or busy disk. With 0, the scrubber is off.',
+  },
+  {
+    name: 'caudal.scrub.period.ms',
+    type: 'long',
+    default: '604800000',
+    valid: { min: 1_000 },
+    importance: 'low',
+    scope: 'cluster-wide',
+    documentation:
+      'Time from the start of one round of the scrubber to the start of the next. A round reads all batches of the broker. If it takes longer, the next one follows at once.',
+  },
+  {
     name: 'log.wal.file.bytes',
     type: 'int',
     default: '33554432',

@@ -1,0 +1,115 @@
+// No copy is deleted on trust. When a partition leaves this broker and fewer than two other replicas are in sync, its log stays open
+// until the replica that stays has been read back from its disk. Meanwhile the log is a source for the repair of that replica.
+//
+// The move itself has ended, and nothing is stored: a start finds the log of a moved partition, and waits again.
+
+import type { BrokerId } from '../../../../common/base/brand.ts';
+import type { Loop, Tasks } from '../../../../common/flow/tasks.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import type { BrokerCalls } from '../../broker-calls.ts';
+import type { OnDemand } from '../../on-demand.ts';
+import type { ReadBack } from './read-back.ts';
+
+export interface LastCopiesOptions {
+  readonly brokerId: BrokerId;
+  readonly clock: Pick<Clock, 'monotonic'>;
+  readonly tasks: Tasks;
+  readonly image: () => MetadataImage;
+  readonly calls: Pick<BrokerCalls, 'lacksOwnApis'>;
+  readonly readBack: OnDemand<ReadBack>;
+}
+
+/** `set-aside`: the log may still be needed, but cannot stay open. */
+type Verdict = 'delete' | 'set-aside';
+
+interface WaitingLog {
+  readonly log: PartitionLog;
+  readonly end: (verdict: Verdict) => void;
+  /** The broker whose replica is intact below `nextOffset`. */
+  reader?: BrokerId;
+  nextOffset: number;
+  advancedAt: number;
+}
+
+/** The level of `caudal.api.version` that has VerifyReplica. */
+const verifyLevel = 5;
+const retryMs = 1_000;
+/** Retention and erasure do not reach a waiting log. They do reach a directory that is set aside. */
+const stalledMsMax = 3_600_000;
+
+export class LastCopies {
+  readonly #options: LastCopiesOptions;
+  readonly #waiting = new Set<WaitingLog>();
+  readonly #loop: Loop;
+
+  constructor(options: LastCopiesOptions) {
+    this.#options = options;
+    this.#loop = options.tasks.repeat(Infinity, () => this.#pass());
+  }
+
+  get count(): number {
+    return this.#waiting.size;
+  }
+
+  /** Returns undefined if the log can be deleted at once. The promise stays pending when the broker stops. */
+  untilReplaced(log: PartitionLog): Promise<Verdict> | undefined {
+    if (this.#needOf(log) === 'delete') return undefined;
+    const { promise, resolve } = Promise.withResolvers<Verdict>();
+    this.#waiting.add({ log, end: resolve, nextOffset: 0, advancedAt: this.#options.clock.monotonic() });
+    this.#loop.wake();
+    return promise;
+  }
+
+  /** Returns the broker that must read its replica back, unless the metadata decides. */
+  #needOf(log: PartitionLog): BrokerId | Verdict | 'wait' {
+    const { brokerId, image, calls } = this.#options;
+    const partition = storedTopic(image().topics, log.topicId)?.partitions[log.partition];
+    if (partition === undefined || log.closed || log.localStartOffset >= log.logEndOffset) return 'delete';
+    const [other, ...further] = partition.isr.filter((id) => id !== brokerId);
+    // A partition that has returned needs a new log now.
+    if (other === undefined) return partition.replicas.includes(brokerId) ? 'set-aside' : 'wait';
+    return further.length > 0 || calls.lacksOwnApis(other, verifyLevel) ? 'delete' : other;
+  }
+
+  /** Each log gets one slice, so that a large one does not hold up the others. */
+  async #pass(): Promise<number> {
+    const { clock, tasks } = this.#options;
+    const beganAt = clock.monotonic();
+    const silent = new Set<BrokerId>();
+    for (const waiting of this.#waiting) {
+      const need = this.#needOf(waiting.log);
+      let verdict = need === 'delete' || need === 'set-aside' ? need : undefined;
+      if (typeof need === 'number' && !silent.has(need))
+        verdict = await this.#readSlice(waiting, need, silent);
+      if (tasks.isStopped) return Infinity;
+      if (clock.monotonic() - waiting.advancedAt > stalledMsMax) verdict ??= 'set-aside';
+      if (verdict === undefined) continue;
+      this.#waiting.delete(waiting);
+      waiting.end(verdict);
+    }
+    if (this.#waiting.size === 0) return Infinity;
+    return this.#waiting.values().some(({ advancedAt }) => advancedAt > beganAt) ? 0 : retryMs;
+  }
+
+  /** Damage is read again in the next pass, until its repair has ended. */
+  async #readSlice(
+    waiting: WaitingLog,
+    reader: BrokerId,
+    silent: Set<BrokerId>,
+  ): Promise<Verdict | undefined> {
+    const { topicId, partition, logEndOffset: endOffset } = waiting.log;
+    const startOffset = reader === waiting.reader ? waiting.nextOffset : 0;
+    const readBack = await this.#options.readBack.load().catch(() => undefined);
+    const slice = await readBack?.verifyAt(reader, { topicId, partition, startOffset, endOffset });
+    if (slice === undefined) silent.add(reader);
+    if (slice?.errorCode !== errorCode.NONE) return undefined;
+    if (slice.nextOffset > startOffset) waiting.advancedAt = this.#options.clock.monotonic();
+    waiting.reader = reader;
+    waiting.nextOffset = slice.nextOffset;
+    return slice.nextOffset >= slice.endOffset ? 'delete' : undefined;
+  }
+}

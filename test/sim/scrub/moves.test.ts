@@ -1,0 +1,106 @@
+/** A move deletes a copy only if two other replicas are in sync, or when the one that stays has been read back from its disk. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { reassign } from '../../../client/admin/balance/reassignment.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { countReads, play, type ScrubCluster, smallSegments } from './scrub-cluster.ts';
+
+const moveTo = async (cluster: ScrubCluster, replicas: readonly number[]): Promise<void> => {
+  await reassign(cluster.client.cluster, { topic: orders, partition: 0 }, replicas);
+  await cluster.until(() => cluster.partition().replicas.join() === replicas.join());
+};
+
+const hasLog = (cluster: ScrubCluster, id: number): boolean =>
+  cluster.broker(id).storage.store.get(orders, 0) !== undefined;
+
+/** The move itself does not wait for the scrubber. */
+const story = (title: string, replicas: readonly number[], body: Parameters<typeof play>[1]): void =>
+  void test(title, () =>
+    play(['caudal.scrub.bytes.per.second=0', 'caudal.topic.undelete.ms=0'], async (cluster) => {
+      await cluster.startAll();
+      await cluster.create(orders, replicas, smallSegments);
+      await cluster.write(50);
+      await body(cluster);
+    }),
+  );
+
+/** Returns when broker 1 has left, and before broker 2 has read its last segment back. */
+async function moveSlowly(cluster: ScrubCluster): Promise<void> {
+  await moveTo(cluster, [2]);
+  cluster.machine(2).diskSlowness = 100;
+  await cluster.until(() => cluster.partition(orders, 1).replicas.join() === '2');
+}
+
+story('the only replica moves, and the disk damages the new copy meanwhile', [1], async (cluster) => {
+  const moving = moveTo(cluster, [2]);
+  await cluster.until(() => (cluster.broker(2).storage.store.get(orders, 0)?.log.writtenOffset ?? 0) > 3);
+  await cluster.damage(2, 2);
+  await moving;
+  await cluster.until(() => !hasLog(cluster, 1));
+  assert.deepEqual(await cluster.client.read(orders), cluster.written);
+  assert.deepEqual(cluster.folders(1), ['orders-0 delete']);
+});
+
+story('a partition shrinks to a replica whose newest batch is damaged', [1, 2, 3], async (cluster) => {
+  await cluster.damage(2, 49);
+  await moveTo(cluster, [2]);
+  await cluster.until(() => !hasLog(cluster, 1) && !hasLog(cluster, 3));
+  await cluster.stop(2);
+  await cluster.start([2]);
+  assert.deepEqual(await cluster.client.read(orders), cluster.written);
+});
+
+for (const id of [1, 2])
+  story(`broker ${id} loses power before the read-back has ended`, [1, 2], async (cluster) => {
+    await cluster.damage(2, 45);
+    await moveSlowly(cluster);
+    assert.equal((await cluster.broker(1).scrubStatus()).leavingLogs, 1);
+    cluster.cutPower(id);
+    cluster.machine(2).diskSlowness = 1;
+    await cluster.world.sleep(20_000);
+    await cluster.start([id]);
+    await cluster.until(() => !hasLog(cluster, 1));
+    assert.deepEqual(await cluster.client.read(orders), cluster.written);
+  });
+
+story('the old copy is set aside if the new one stays away for an hour', [1, 2], async (cluster) => {
+  await moveSlowly(cluster);
+  cluster.kill(2, 3);
+  // The simulation of a running broker would take seconds.
+  cluster.machine(1).pause();
+  await cluster.world.sleep(3_570_000);
+  cluster.machine(1).resume();
+  await cluster.world.sleep(10_000);
+  assert.deepEqual(cluster.folders(1), ['orders-0']);
+  await cluster.until(() => !hasLog(cluster, 1));
+  assert.deepEqual(cluster.folders(1), ['orders-0 stray']);
+});
+
+story('a partition returns while its old log waits', [1, 2], async (cluster) => {
+  await cluster.damage(2, 45);
+  await moveSlowly(cluster);
+  await moveTo(cluster, [1]);
+  await cluster.until(() => !hasLog(cluster, 2));
+  assert.deepEqual(await cluster.client.read(orders), cluster.written);
+});
+
+story('the deletion of the topic reaches a waiting log', [1, 2], async (cluster) => {
+  await moveSlowly(cluster);
+  cluster.kill(2);
+  await cluster.raw.deleteTopic(orders);
+  await cluster.until(() => cluster.broker(1).storage.store.partitions().toArray().length === 0);
+  await cluster.world.sleep(2_000);
+  assert.equal((await cluster.broker(1).scrubStatus()).leavingLogs, 0);
+});
+
+test('with two other replicas in sync, a move reads nothing back', (context) =>
+  play([], async (cluster) => {
+    const reads = countReads(context);
+    await cluster.startAll();
+    await cluster.create(orders, [1, 2]);
+    await cluster.write(5);
+    await moveTo(cluster, [2, 3]);
+    await cluster.until(() => !hasLog(cluster, 1));
+    assert.equal(reads.calls, 0);
+  }));
