@@ -14,6 +14,14 @@ const moveTo = async (cluster: ScrubCluster, replicas: readonly number[]): Promi
 const hasLog = (cluster: ScrubCluster, id: number): boolean =>
   cluster.broker(id).storage.store.get(orders, 0) !== undefined;
 
+/** After a restart, the leader has no records in its memory. */
+async function assertAllRecords(cluster: ScrubCluster): Promise<void> {
+  const { leader } = cluster.partition();
+  await cluster.stop(leader);
+  await cluster.start([leader]);
+  assert.deepEqual(await cluster.client.read(orders), cluster.written);
+}
+
 /** The move itself does not wait for the scrubber. */
 const story = (title: string, replicas: readonly number[], body: Parameters<typeof play>[1]): void =>
   void test(title, () =>
@@ -38,7 +46,7 @@ story('the only replica moves, and the disk damages the new copy meanwhile', [1]
   await cluster.damage(2, 2);
   await moving;
   await cluster.until(() => !hasLog(cluster, 1));
-  assert.deepEqual(await cluster.client.read(orders), cluster.written);
+  await assertAllRecords(cluster);
   assert.deepEqual(cluster.folders(1), ['orders-0 delete']);
 });
 
@@ -46,9 +54,7 @@ story('a partition shrinks to a replica whose newest batch is damaged', [1, 2, 3
   await cluster.damage(2, 49);
   await moveTo(cluster, [2]);
   await cluster.until(() => !hasLog(cluster, 1) && !hasLog(cluster, 3));
-  await cluster.stop(2);
-  await cluster.start([2]);
-  assert.deepEqual(await cluster.client.read(orders), cluster.written);
+  await assertAllRecords(cluster);
 });
 
 for (const id of [1, 2])
@@ -61,7 +67,7 @@ for (const id of [1, 2])
     await cluster.world.sleep(20_000);
     await cluster.start([id]);
     await cluster.until(() => !hasLog(cluster, 1));
-    assert.deepEqual(await cluster.client.read(orders), cluster.written);
+    await assertAllRecords(cluster);
   });
 
 story('the old copy is set aside if the new one stays away for an hour', [1, 2], async (cluster) => {
@@ -82,7 +88,7 @@ story('a partition returns while its old log waits', [1, 2], async (cluster) => 
   await moveSlowly(cluster);
   await moveTo(cluster, [1]);
   await cluster.until(() => !hasLog(cluster, 2));
-  assert.deepEqual(await cluster.client.read(orders), cluster.written);
+  await assertAllRecords(cluster);
 });
 
 story('the deletion of the topic reaches a waiting log', [1, 2], async (cluster) => {

@@ -164,15 +164,10 @@ test('the scrubber waits while writes wait for the disk, and reads less from a s
     await cluster.world.sleep(4_000);
     assert.equal(reads.calls, calls);
     backlog.mock.restore();
-    machine.diskSlowness = 500;
-    const beganAt = cluster.nowMs;
-    await machine.disk.wait('read', 0);
-    const readMs = cluster.nowMs - beganAt;
-    await cluster.world.sleep(100 * readMs);
-    assert.ok(
-      reads.calls > calls && reads.calls - calls < 40,
-      `${reads.calls - calls} reads in the time of 100`,
-    );
+    context.mock.method(machine.disk, 'wait', () => cluster.world.sleep(50));
+    await cluster.world.sleep(5_000);
+    const slowReads = reads.calls - calls;
+    assert.ok(slowReads >= 9 && slowReads <= 11, `${slowReads} reads in the time of 100`);
   }));
 
 test('a rate of 0 turns the scrubber off, and another rate turns it on without a restart', (context) =>
