@@ -16,7 +16,7 @@ import {
   unknownCompaction,
   type WantedOffsets,
 } from '../../../log/repair/batch-source.ts';
-import { answerBytes } from '../../../log/repair/intact-batches.ts';
+import { answerBytes, isFiller } from '../../../log/repair/intact-batches.ts';
 import type { BrokerCalls } from '../../broker-calls.ts';
 import type { HostedTopic } from '../hosting/hosted-topics.ts';
 
@@ -43,7 +43,10 @@ export async function fetchBatches(
   const batches: Uint8Array[] = [];
   for (let at = 0; at + batchHeaderBytes <= bytes.length && batchBaseOffset(bytes, at) < endOffset; ) {
     const length = Math.max(batchHeaderBytes, batchBytes(bytes, at));
-    batches.push(new Uint8Array(bytes.subarray(at, at + length)));
+    const batch = new Uint8Array(bytes.subarray(at, at + length));
+    // A consumer gets such a batch in place of others, for example of those that the bucket has lost.
+    if (isFiller(batch)) break;
+    batches.push(batch);
     at += length;
   }
   const compactionEnd = isCompacted(topic.config) || dropsAborted ? unknownCompaction : 0;
