@@ -62,6 +62,8 @@ interface Recovery {
   /** Files of the folder, listed once. Files that this recovery has renamed or removed may still be included. */
   readonly names: readonly string[];
   readonly epochs: LeaderEpochs;
+  /** Below this offset, the epochs are still those of the checkpoint. */
+  storedEpochsEnd: number;
   readonly producers: ProducerState;
   readonly snapshots: LogSnapshots;
   readonly firstBaseOffset: number;
@@ -102,7 +104,10 @@ function loadProducers(recovery: Recovery, limit: number): number {
 function applyBatch(recovery: Recovery, segment: Segment, { bytes, start }: ScannedBatch): void {
   const baseOffset = batchBaseOffset(bytes, start) as Offset;
   const epoch = Math.max(0, batchLeaderEpoch(bytes, start)) as LeaderEpoch;
-  if (recovery.epochs.epochFor(baseOffset) !== epoch) {
+  const known = recovery.epochs.epochFor(baseOffset);
+  // No checksum covers the epoch of a batch. So the checkpoint decides where it can, and a read reports the damage.
+  if (known === undefined || (known !== epoch && baseOffset >= recovery.storedEpochsEnd)) {
+    recovery.storedEpochsEnd = 0;
     // Stored epochs after the previous batch have no records, or begin at a log start that the crash has undone.
     const end = segment.nextOffset as Offset;
     recovery.epochs.truncateFromEnd(end);
@@ -388,6 +393,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
     names: hasSaved ? fileNames(context) : names,
     snapshots: new LogSnapshots(context, options.noteBudget),
     epochs: readEpochs(options),
+    storedEpochsEnd: options.point?.offset ?? 0,
     producers: options.producers ?? new ProducerState(),
     hasHole: false,
     deleted,

@@ -1,5 +1,5 @@
-// Repairs damage in place. Replicas have the same bytes until they compact them. So the right bytes fit exactly, and no index,
-// snapshot or checkpoint changes. A crash leaves the old bytes or the right ones, and a full disk has room for them.
+// Repairs damage in place. Replicas have the same bytes until they compact them. So the right bytes fit exactly, and no other
+// batch moves. A crash leaves the old bytes or the right ones, and a full disk has room for them.
 
 import {
   batchBaseOffset,

@@ -241,9 +241,14 @@ export class SegmentIndexes {
   /** The segment has lost the batches after its present end. */
   onTruncated(): void {
     const { size, nextOffset } = this.segment;
-    if (size === 0) return this.reset('open');
+    if (size === 0) this.reset('open');
+    else this.forgetFrom(nextOffset);
+  }
+
+  /** The next lookup removes the entries from `offset` on, and scans the batches after the others. */
+  forgetFrom(offset: number): void {
     this.segment.indexVersion++;
-    this.#cutOffset = Math.min(this.#cutOffset ?? Infinity, nextOffset);
+    this.#cutOffset = Math.min(this.#cutOffset ?? Infinity, offset);
     this.#end = -1;
     this.#missingBytes ??= 0;
   }

@@ -35,6 +35,14 @@ export const mutants: readonly PlantedBug[] = [
     words: ['ends before the range'],
   },
   {
+    name: 'a source begins its scan at the wanted batch',
+    file: 'broker/log/repair/intact-batches.ts',
+    find: "['offset', startOffset]",
+    replace: "['offset', startOffset + 1]",
+    expects: /a wrong batch is taken/,
+    words: ['a lowered base offset'],
+  },
+  {
     name: 'a source gives its aborted records',
     file: 'broker/log/repair/intact-batches.ts',
     find: 'dropsAborted ? await withoutAborted(log, batch) : batch',

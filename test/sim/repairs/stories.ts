@@ -386,3 +386,47 @@ story('a read reports a wrong leader epoch, and still serves the records', async
     'the damage is not found',
   );
 });
+
+story('a lowered base offset is no gap, also where the index has an entry for its batch', async () => {
+  const script = 'a=0 a=1 a=2 a=3 a=4 a=5';
+  const replica = await replicaOf(script, plain);
+  const { value: position } = (await replica.log.active.indexes.entryAt(4))!;
+  assert.equal(position, positionOf(replica, 4));
+  damage(replica, position + 7);
+  // A broker asks its own page cache first.
+  assert.equal(await repair(replica, replica), 'not repaired', 'a wrong batch is taken');
+  assert.equal(await repair(replica, await replicaOf(script, plain)), 'in place', 'the repair has failed');
+});
+
+story('the indexes get complete, although their scan has followed a damaged length', async () => {
+  const script = 'a=0 a=1 a=2 a=3 a=4 a=5 a=6 a=7';
+  const replica = await replicaOf(script, plain);
+  damage(replica, positionOf(replica, 2) + 10, 1, (byte) => byte ^ 1);
+  await replica.restart();
+  const file = replica.log.context.files.use(replica.log.active.logPath);
+  const read = file.read.bind(file);
+  let reads = 0;
+  file.read = (into, position) => {
+    assert.ok(++reads < 1_000, 'a scan does not end');
+    return read(into, position);
+  };
+  assert.equal(await repair(replica, await replicaOf(script, plain)), 'in place', 'the repair has failed');
+  assert.equal((await replica.cold(7)).bytes, replica.batches()[7]!.length);
+  assert.ok(replica.log.active.indexes.isComplete);
+});
+
+story('a start that scans a damaged leader epoch keeps the epochs of its checkpoint', async () => {
+  const [replica, source] = await Promise.all([1, 2].map(() => replicaOf('T:a=0 abort', plain)));
+  for (const one of [replica!, source!]) {
+    // The start scans the batches after this producer snapshot.
+    await one.opened.checkpointer.run();
+    for (const word of ['b=1', 'c=2', 'd=3']) await one.append(batchOf([keyed(word)]), one.stored, 1);
+    await one.opened.checkpointer.run();
+  }
+  damage(replica!, positionOf(replica!, 3) + 15);
+  await replica!.log.context.files.use(replica!.log.active.logPath).sync();
+  await replica!.cutPower();
+  assert.deepEqual(replica!.log.epochs.starts, source!.log.epochs.starts, 'the epochs are wrong');
+  assert.equal(await repair(replica!, source!), 'in place', 'the repair has failed');
+  assert.deepEqual(replica!.batches(), source!.batches());
+});
