@@ -19,6 +19,7 @@ import {
   setBatchCrc,
 } from '../../../common/protocol/record-batch.ts';
 import { emptied } from '../cleaner/batch-retention.ts';
+import { CorruptLogError } from '../corrupt-log.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { abortedBetween } from '../read/aborted-lookup.ts';
 import { headerFault } from '../segment/batch-scan.ts';
@@ -61,6 +62,9 @@ export async function readIntactBatches(
     const isDamaged = isDamagedRange(step);
     const first = isDamaged ? step.start.offset : batchBaseOffset(step.bytes, step.start);
     const next = isDamaged ? step.end.offset : batchLastOffset(step.bytes, step.start) + 1;
+    // Each report begins an attempt, which asks the others. So replicas that cannot heal must not report at each question.
+    if (isDamaged && !log.isDamaged)
+      log.quarantine(new CorruptLogError(segment.logPath, step.start.position, step.reason));
     if (next <= startOffset) continue;
     if (isDamaged || bytes >= answerBytes) endOffset = Math.min(endOffset, first);
     if (isDamaged || first >= endOffset) break;

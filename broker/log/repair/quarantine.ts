@@ -10,7 +10,7 @@ export interface QuarantinedPosition {
   readonly error: CorruptLogError;
 }
 
-/** Later ones are found again, by a reader or by the scrubber. */
+/** The oldest report then makes room. A reader or the scrubber finds that damage again. */
 const positionsMax = 64;
 
 export class Quarantine {
@@ -38,10 +38,10 @@ export class Quarantine {
     return this.positions.some((one) => one.error.path === path && one.position === position);
   }
 
-  /** Returns false if the position is known, or if there are too many. */
+  /** Returns false if the position is known. */
   add(segment: Segment, error: CorruptLogError): boolean {
-    if (this.has(error) || this.size >= positionsMax) return false;
-    this.#positions = [...this.#positions, { segment, position: error.position, error }];
+    if (this.has(error)) return false;
+    this.#positions = [...this.#positions, { segment, position: error.position, error }].slice(-positionsMax);
     return true;
   }
 

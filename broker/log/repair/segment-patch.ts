@@ -4,10 +4,12 @@
 import {
   batchBaseOffset,
   batchCrc,
+  batchHeaderBytes,
   batchLastOffset,
   crcStart,
 } from '../../../common/protocol/record-batch.ts';
 import type { LogStore } from '../log-store.ts';
+import { indexedTimestamp } from '../segment/batch-headers.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import { type DamagedRange, type FileMark, isDamagedRange, withoutReadErrors } from './damage-scan.ts';
@@ -40,6 +42,13 @@ async function damageNear(
   return ranges;
 }
 
+async function ownBytes(segment: Segment, position: number, length: number): Promise<Uint8Array> {
+  const bytes = new Uint8Array(length);
+  using lease = segment.context.files.lease(segment.logPath);
+  await withoutReadErrors((into, at) => lease.file.read(into, at)).read(bytes, position);
+  return bytes;
+}
+
 /** Returns the first batches of `answer` that have been at `start`, byte for byte. */
 async function formerBatches(
   { stored, segment }: SegmentRepair,
@@ -60,11 +69,9 @@ async function formerBatches(
   // Compaction may have changed the batch on one side. It has not if the checksum fits the damaged header, or the bytes after it.
   const [first] = batches;
   if (first === undefined) return [];
-  const { files, crc32c } = segment.context;
-  const own = new Uint8Array(first.length);
-  using lease = files.lease(segment.logPath);
-  await withoutReadErrors((into, at) => lease.file.read(into, at)).read(own, start.position);
-  return [batchCrc(own, 0), crc32c(own, crcStart, own.length)].includes(batchCrc(first, 0)) ? [first] : [];
+  const own = await ownBytes(segment, start.position, first.length);
+  const checksums = [batchCrc(own, 0), segment.context.crc32c(own, crcStart, own.length)];
+  return checksums.includes(batchCrc(first, 0)) ? [first] : [];
 }
 
 /** Overwrites the first bytes of the range with those of one source. Returns the start of the rest, or undefined if none has them. */
@@ -84,8 +91,14 @@ async function patchStart(
     if (answer === undefined) continue;
     const batches = await formerBatches(repair, acceptedPart(stored.log, answer, room), start, end.position);
     requireSame();
-    if (batches.length === 0 || store.state === 'offline' || store.isClosed) continue;
+    if (batches.length === 0) continue;
+    const header = await ownBytes(segment, start.position, batchHeaderBytes);
+    requireSame();
+    if (store.state === 'offline' || store.isClosed) return undefined;
     segment.overwrite(batches, start.position);
+    // A scan for the indexes may have taken a damaged timestamp, or followed a damaged length.
+    if (!segment.indexes.isComplete || indexedTimestamp(header, 0) !== indexedTimestamp(batches[0]!, 0))
+      segment.indexes.forgetFrom(start.offset);
     // A list of aborted transactions is rebuilt again only after a change.
     stored.log.onSegmentsChanged();
     await segment.syncRecords();

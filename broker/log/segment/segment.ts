@@ -2,7 +2,6 @@
 // grows. Files are created at the first append.
 
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
-import { batchBaseOffset } from '../../../common/protocol/record-batch.ts';
 import type { IndexedBatch } from './batch-headers.ts';
 import { syncAndRelease } from './file-pool.ts';
 import type { SegmentContext } from './indexed-segment.ts';
@@ -139,8 +138,6 @@ export class Segment {
     this.syncedBytes = Math.min(this.syncedBytes, position) - 1;
     file.writeSync(batches, position);
     file.setModifiedMs(modifiedMs);
-    // Their scan may have followed a damaged length to a place where no batch begins.
-    if (!this.indexes.isComplete) this.indexes.forgetFrom(batchBaseOffset(batches[0]!, 0));
   }
 
   /** Truncates the file to `size` after an append that failed halfway. Throws DiskError. */

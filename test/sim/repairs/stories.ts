@@ -430,3 +430,27 @@ story('a start that scans a damaged leader epoch keeps the epochs of its checkpo
   assert.equal(await repair(replica!, source!), 'in place', 'the repair has failed');
   assert.deepEqual(replica!.batches(), source!.batches());
 });
+
+story('an index that has taken a damaged timestamp forgets it', async () => {
+  const script = 'a=0 a=1 a=2 a=3 a=4';
+  const replica = await replicaOf(script, plain);
+  damage(replica, positionOf(replica, 2) + 37);
+  await replica.restart();
+  const { active } = replica.log;
+  await active.indexes.complete();
+  assert.ok(active.knownMaxTimestamp! > 1000);
+  assert.equal(await repair(replica, await replicaOf(script, plain)), 'in place', 'the repair has failed');
+  await active.indexes.complete();
+  assert.equal(active.knownMaxTimestamp, 1000);
+});
+
+story('a source reports its own damage, and many old reports do not keep out a new one', async () => {
+  const source = await replicaOf('a=0 a=1', plain);
+  const { log } = source;
+  damage(source, log.size - 1);
+  await readIntactBatches(source.stored, { startOffset: 1, endOffset: 2, dropsAborted: false });
+  assert.equal(log.quarantined.positions[0]?.position, positionOf(source, 1));
+  for (let position = 0; position < 64; position++)
+    assert.ok(log.quarantine(new CorruptLogError(log.active.logPath, position, 'damage')));
+  assert.equal(log.quarantined.size, 64);
+});

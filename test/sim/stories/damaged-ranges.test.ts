@@ -1,5 +1,6 @@
 /** Whole brokers repair damaged batches from each other and from the bucket. No replica leaves the ISR, and no leader changes. */
 import assert from 'node:assert/strict';
+import { DiskError } from '../../../common/port/disk.ts';
 import { scenario as tieredScenario } from '../remote/tiered-fixture.ts';
 import { scenario, twoInSync } from '../scenario/scenario.ts';
 import { orders, type ScriptedCluster } from '../scenario/scripted-cluster.ts';
@@ -83,6 +84,21 @@ scenario(
     assert.equal(log.producers.get(999_999)?.batches.length, values.length);
   },
 );
+
+scenario('a reader that gets an I/O error has its page repaired', async ({ cluster, client }) => {
+  await cluster.create(orders, [1, 2]);
+  for (const value of values) await client.write(1, value);
+  const log = cluster.log(1);
+  log.tail.clear();
+  const file = log.context.files.use(log.active.logPath);
+  const writeSync = file.writeSync.bind(file);
+  file.read = () => Promise.reject(new DiskError('io', file.path, 'EIO'));
+  file.writeSync = (buffers, position) => {
+    Reflect.deleteProperty(file, 'read');
+    writeSync(buffers, position);
+  };
+  assert.deepEqual(await client.read(1), values);
+});
 
 tieredScenario('the bucket repairs an only replica', async (fixture) => {
   const { cluster, client } = fixture;

@@ -28,6 +28,7 @@ import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { SequentialReads } from '../../../log/read/sequential-reads.ts';
 import type { ChunkPool } from '../../../../common/base/chunk.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import { RangeReads, type RangeReadsOptions } from '../../../log/read/range-reads.ts';
@@ -48,6 +49,15 @@ export type DownloadState =
   | 'running'
   /** No download runs. The next `poll` returns the records or the error of the last download, or begins a new one. */
   | 'idle';
+
+/** A device that cannot read a page reports an I/O error. A repair finds that page, and writes it again. */
+function damageOf(log: PartitionLog, { offset }: ReadRange, error: unknown): CorruptLogError | undefined {
+  if (error instanceof CorruptLogError) return error;
+  const { logPath, indexes } = log.segments[log.segmentIndexFor(offset)]!;
+  if (!(error instanceof DiskError) || error.code !== 'io' || error.path !== logPath) return undefined;
+  const position = indexes.offsets.findCached('offset', offset + 1).below?.value ?? 0;
+  return new CorruptLogError(logPath, position, error.message);
+}
 
 export class ReadPath {
   readonly pool: ChunkPool;
@@ -118,9 +128,11 @@ export class ReadPath {
   /** A reader that finds damage waits briefly for its repair. */
   #cold(log: PartitionLog, range: ReadRange): Promise<ReadResult> {
     return this.#fromFile(log, range).catch(async (error: unknown) => {
-      if (!(error instanceof CorruptLogError) || log.closed) throw error;
+      const damage = log.closed ? undefined : damageOf(log, range, error);
+      if (damage === undefined) throw error;
+      log.quarantine(damage);
       await log.context.files.repairs?.untilTried(log);
-      if (log.quarantined.has(error)) throw error;
+      if (log.quarantined.has(damage)) throw error;
       return this.#fromFile(log, range);
     });
   }

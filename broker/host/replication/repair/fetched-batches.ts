@@ -28,7 +28,7 @@ export interface FetchedReplica {
 
 /** Resolves to undefined if the broker does not answer, or has no such records. */
 export async function fetchBatches(
-  calls: BrokerCalls,
+  ask: BrokerCalls['askOther'],
   { brokerId, topic, partition }: FetchedReplica,
   { startOffset, endOffset, dropsAborted }: WantedOffsets,
 ): Promise<IntactBatches | undefined> {
@@ -36,7 +36,7 @@ export async function fetchBatches(
     fetchRequestPartition({ partition, fetchOffset: startOffset, partitionMaxBytes: answerBytes }),
   ];
   const request = fetchRequest({ topics: [{ topic: topic.name, topicId: topic.id, partitions }] });
-  const response = await calls.askOther(brokerId, fetchApi, request, { negotiates: true });
+  const response = await ask(brokerId, fetchApi, request, { negotiates: true });
   const fetched = response?.responses[0]?.partitions[0];
   if (fetched?.errorCode !== errorCode.NONE) return undefined;
   const bytes = wholeRecordBytes(fetched.records);

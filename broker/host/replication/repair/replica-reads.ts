@@ -95,14 +95,16 @@ export function replicaSources(
   );
   const others = [...new Set([...isr, ...all, ...active])].filter((id) => id !== brokerId);
   const sourceOf = (id: BrokerId): BatchSource => {
-    if (topic !== undefined && calls.lacksOwnApis(id, apiLevel))
-      return (wanted) => fetchBatches(calls, { brokerId: id, topic, partition }, wanted);
     let isSilent = false;
-    return async (wanted) => {
-      const response = isSilent
-        ? undefined
-        : await calls.askOther(id, readReplicaApi, { ...wanted, topicId, partition });
+    const ask: BrokerCalls['askOther'] = async (...call) => {
+      const response = isSilent ? undefined : await calls.askOther(...call);
       isSilent = response === undefined;
+      return response;
+    };
+    if (topic !== undefined && calls.lacksOwnApis(id, apiLevel))
+      return (wanted) => fetchBatches(ask, { brokerId: id, topic, partition }, wanted);
+    return async (wanted) => {
+      const response = await ask(id, readReplicaApi, { ...wanted, topicId, partition });
       if (response?.errorCode !== errorCode.NONE) return undefined;
       return { ...response, batches: response.batches.map(({ bytes }) => new Uint8Array(bytes)) };
     };
