@@ -11,8 +11,11 @@ import {
   describeConfigsRequest,
 } from '../../../common/protocol/generated/describe-configs.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
+import { ownClient } from '../../support/own-client.ts';
 import { kafkaNode } from '../../support/programs/kafka-peer.ts';
 import { skipWithout } from '../../support/toolchain.ts';
+import { record } from '../../support/wire/batch.ts';
+import { ClusterClient } from '../../support/wire/cluster-client.ts';
 import { MixedCluster, payments } from './mixed-cluster.ts';
 
 const skip = await skipWithout('java');
@@ -80,4 +83,27 @@ test('an Apache Kafka broker joins, follows, leads, dies and is replaced', { ski
   await cluster.move(2, 3);
   await cluster.unregister(9);
   await orders.assertNumbers(500);
+});
+
+test('an Apache Kafka follower that has missed a deletion joins the ISR with it', { skip }, async () => {
+  const caudal = await CaudalCluster.start(1, { 'broker.session.timeout.ms': '9000' });
+  cleanups.push(() => caudal.remove());
+  const own = ownClient(caudal.bootstrap);
+  cleanups.push(async () => own.close());
+  const { clusterId } = await describeCluster(own);
+  const kafka = await kafkaNode({ id: 9, roles: 'broker', controllers: caudal.controllers, clusterId });
+  cleanups.push(() => kafka.remove());
+  await kafka.start();
+  const client = new ClusterClient(own);
+  await client.createTopic('trimmed', { replicas: [[1, 9]] });
+  await client.append('trimmed', [record('a'), record('b'), record('c')]);
+  assert.equal((await client.deleteRecords('trimmed', 1)).lowWatermark, 1);
+  await kafka.stop();
+  assert.equal((await client.deleteRecords('trimmed', 2)).lowWatermark, 2);
+  await kafka.start();
+  await caudal.untilReplicated();
+  const cluster = await MixedCluster.of(caudal.bootstrap);
+  cleanups.push(() => cluster.close());
+  await cluster.moveTopic('trimmed', [9]);
+  assert.equal(await client.logStart('trimmed'), 2);
 });

@@ -117,6 +117,8 @@ const damageWal: RepairStory = async (fixture, server) => {
   if (!(await damageGroup(fixture, context))) return;
   const text = await follow(fixture, await planWalRepair(context));
   fixture.count('repaired write-ahead log');
+  // The steps of this repair tell the administrator to repeat recent deletions.
+  for (const history of fixture.ledger.histories) history.confirmedStart = 0;
   if (text.includes('no record is lost')) return;
   await fixture.until('a broker serves', () => fixture.brokers.length > 0);
   for (const { id, name, partitions } of fixture.topics)
