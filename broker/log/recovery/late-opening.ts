@@ -20,6 +20,7 @@ import { recoveryNotes } from '../producers/log-snapshots.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import type { WalEntry } from '../wal/wal-format.ts';
+import { OlderEntries } from './older-wal.ts';
 import { openPartition } from './partition-recovery.ts';
 import { RecoveryReads } from './recovery-reads.ts';
 import { beginReplay, endReplay, StoreReplay } from './store-replay.ts';
@@ -60,7 +61,10 @@ async function recover(
   const { kept, context, recovery } = unopened;
   const { offset: end, logStartOffset } = kept;
   const noteBudget = { entriesLeft: recoveryNotes.entriesMax };
+  const saved = new OlderEntries();
+  for await (const entry of savedEntries(unopened)) saved.add(entry);
   const opened = await openPartition({
+    older: saved,
     context,
     producers,
     noteBudget,

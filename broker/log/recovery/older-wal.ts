@@ -4,31 +4,32 @@
 // and their successors. They also served before they had synced a recovery. So a segment can have a removed batch without any entry.
 
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
-import { batchBaseOffset, batchBytes, batchCrc } from '../../../common/protocol/record-batch.ts';
+import { batchBaseOffset, batchBytes } from '../../../common/protocol/record-batch.ts';
 import type { LogConfig } from '../log-config.ts';
+import { batchIdentity } from '../segment/offset-proof.ts';
 import type { WalEntry } from '../wal/wal-format.ts';
 import type { WalHistory } from '../wal/wal-history.ts';
 import { keyOf, truncationOf } from './logged-changes.ts';
 
-/** The entries of one partition. */
+/** The entries of one partition. A late opening compares its segments with them too. */
 export class OlderEntries {
   /** Of the batches that no truncation has removed. There may be millions, so they get no object each. */
   readonly #offsets: number[] = [];
-  readonly #crcs: number[] = [];
+  readonly #identities: number[] = [];
   /** For each truncation that the replay has not passed yet, the lowest offset of it and all later ones. */
   readonly #limits: number[] = [];
 
   add(entry: WalEntry): void {
     const end = entry.kind === 'append' ? entry.baseOffset : truncationOf(entry);
     if (end === Infinity) return;
-    this.#offsets.length = this.#crcs.length = this.#countBelow(end);
+    this.#offsets.length = this.#identities.length = this.#countBelow(end);
     if (entry.kind !== 'append') {
       this.#limits.fill(end, this.#limits.findLastIndex((limit) => limit <= end) + 1).push(end);
       return;
     }
     for (let at = 0; at < entry.bytes.length; at += batchBytes(entry.bytes, at)) {
       this.#offsets.push(batchBaseOffset(entry.bytes, at));
-      this.#crcs.push(batchCrc(entry.bytes, at));
+      this.#identities.push(batchIdentity(entry.bytes, at));
     }
   }
 
@@ -46,7 +47,9 @@ export class OlderEntries {
   /** True if the write-ahead log continues at `offset` with another batch than the one at `start` of `bytes`. */
   replaces(offset: number, bytes: Uint8Array, start: number): boolean {
     const at = this.#countBelow(offset);
-    return this.#offsets[at] === offset && this.#crcs[at] !== batchCrc(bytes, start);
+    const isSame =
+      this.#identities[at] === batchIdentity(bytes, start) && batchBaseOffset(bytes, start) === offset;
+    return this.#offsets[at] === offset && !isSame;
   }
 
   /** The replay calls it for each entry. Returns the offset from which a later truncation has removed its batches. */

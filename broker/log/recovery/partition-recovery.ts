@@ -46,6 +46,8 @@ export interface OpenedPartition extends PartitionLogState {
   readonly point: RecoveryPoint | undefined;
   /** An offset after the checkpoint has no record. */
   readonly hasHole: boolean;
+  /** The first offset of the last gap between two batches after the checkpoint. */
+  readonly lastGap: number | undefined;
   readonly deleted: DeletedProducers | undefined;
   /** Paths of the files that the recovery has renamed, to be unlinked later. */
   readonly removedFiles: readonly string[];
@@ -62,12 +64,13 @@ interface Recovery {
   /** Files of the folder, listed once. Files that this recovery has renamed or removed may still be included. */
   readonly names: readonly string[];
   readonly epochs: LeaderEpochs;
-  /** Below this offset, the epochs are still those of the checkpoint. */
-  storedEpochsEnd: number;
+  /** Those of the checkpoint, unless they may end before its offset. */
+  readonly storedEpochs: LeaderEpochs | undefined;
   readonly producers: ProducerState;
   readonly snapshots: LogSnapshots;
   readonly firstBaseOffset: number;
   hasHole: boolean;
+  lastGap?: number;
   readonly deleted: DeletedProducers | undefined;
   /** The producer state is complete up to this offset. */
   producersFrom: number;
@@ -103,11 +106,11 @@ function loadProducers(recovery: Recovery, limit: number): number {
 /** Applies a scanned batch to the leader epochs, and to the producer state unless that already includes it. */
 function applyBatch(recovery: Recovery, segment: Segment, { bytes, start }: ScannedBatch): void {
   const baseOffset = batchBaseOffset(bytes, start) as Offset;
-  const epoch = Math.max(0, batchLeaderEpoch(bytes, start)) as LeaderEpoch;
-  const known = recovery.epochs.epochFor(baseOffset);
-  // No checksum covers the epoch of a batch. So the checkpoint decides where it can, and a read reports the damage.
-  if (known === undefined || (known !== epoch && baseOffset >= recovery.storedEpochsEnd)) {
-    recovery.storedEpochsEnd = 0;
+  // No checksum covers the leader epoch of a batch. If it is damaged, a later read finds that by the stored epochs.
+  const isStored = baseOffset < durableEnd(recovery.options);
+  const stored = isStored ? recovery.storedEpochs?.epochFor(baseOffset) : undefined;
+  const epoch = stored ?? (Math.max(0, batchLeaderEpoch(bytes, start)) as LeaderEpoch);
+  if (recovery.epochs.epochFor(baseOffset) !== epoch) {
     // Stored epochs after the previous batch have no records, or begin at a log start that the crash has undone.
     const end = segment.nextOffset as Offset;
     recovery.epochs.truncateFromEnd(end);
@@ -190,6 +193,7 @@ async function scanFrom(
       const batch = bytes.subarray(at, at + step.value.length);
       recovery.hasHole ||= firstHole(batch, segment.nextOffset) !== undefined;
       start.uncovered.hasGap ||= baseOffset > segment.nextOffset;
+      if (baseOffset > segment.nextOffset) recovery.lastGap = segment.nextOffset;
     } else {
       start.uncovered.position = step.value.position + step.value.length;
       start.uncovered.endBefore = batchLastOffset(bytes, at) + 1;
@@ -393,7 +397,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
     names: hasSaved ? fileNames(context) : names,
     snapshots: new LogSnapshots(context, options.noteBudget),
     epochs: readEpochs(options),
-    storedEpochsEnd: options.point?.offset ?? 0,
+    storedEpochs: (given.point?.segment ?? -1) >= 0 ? readEpochs(options) : undefined,
     producers: options.producers ?? new ProducerState(),
     hasHole: false,
     deleted,
@@ -458,6 +462,7 @@ function finish(recovery: Recovery, found: readonly Segment[], wasScanned: boole
     producers: recovery.producers,
     snapshots: recovery.snapshots,
     hasHole: recovery.hasHole,
+    lastGap: recovery.lastGap,
     deleted: recovery.deleted,
     removedFiles: removed.map((name) => `${context.directory}/${name}`),
     hasUnreplayed: recovery.names.includes(unreplayedName),

@@ -49,7 +49,7 @@ import { recoveryCheckpointName, type RecoveryPoint } from '../files/recovery-ch
 import { prefetchFolder, RecoveryReads } from './recovery-reads.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import { beginReplay, endReplay, type ReplayTarget, StoreReplay } from './store-replay.ts';
-import { saveUnreplayed } from './unreplayed-batches.ts';
+import { canOpenLate, saveUnreplayed } from './unreplayed-batches.ts';
 import type { WalEntry } from '../wal/wal-format.ts';
 import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
 import { namesOf, type StoredNames, topicIdIn } from './renamed-topics.ts';
@@ -211,7 +211,8 @@ async function openFolder(opening: Opening, name: string): Promise<void> {
     const opened = { ...(await openPartition({ ...options, producers })), context: options.context };
     const stored = opening.store.add(identity, config, opened);
     const target = beginReplay(opening.store, stored, opened, entriesOf(opening, keyOf(identity)));
-    opening.targets.set(stored, { ...target, hasUnreplayed: opened.hasUnreplayed });
+    const comparedGap = canOpenLate(options) ? (opened.lastGap ?? -1) : undefined;
+    opening.targets.set(stored, { ...target, comparedGap, hasUnreplayed: opened.hasUnreplayed });
   } catch (error) {
     if (!(error instanceof DamagedLogError)) throw error;
     opening.store.producerMemory.remove(producers);
@@ -299,11 +300,11 @@ async function finishLogs(opening: Opening): Promise<void> {
   await saveUnreplayed(store, unreplayed);
 }
 
-/** The files of logs that an earlier start has found damaged may be whole by now. Rejects with DiskError. */
+/** The files of a damaged log may have been repaired before this start, or its saved batches may be enough. Rejects with DiskError. */
 async function openRepaired(opening: Opening, checkpointer: Checkpointer): Promise<void> {
-  const { store, damaged, points, options } = opening;
+  const { store, damaged, options } = opening;
   for (const name of [...damaged.keys()]) {
-    const unopened = points.get(name)?.unfinished === undefined ? undefined : damaged.unopened(name);
+    const unopened = damaged.unopened(name);
     if (unopened === undefined) continue;
     const { config } = options.known(unopened.kept.topicId, unopened.kept.partition)!;
     try {

@@ -1,6 +1,6 @@
 // Replays the write-ahead log onto the logs that recovery has scanned. The entries of a partition are applied in order:
 //
-//   append        Below the log's end: skipped. At it: appended. Above it: durable records are missing, so the partition is damaged.
+//   append        Below the log's end: compared. At it: appended. Above it: durable records are missing, so the partition is damaged.
 //   start-offset  Advances the log start offset.
 //   truncate      Recovery has already truncated the log (logged-changes.ts). The batches that it has removed are skipped.
 //   drop          The same. If the cluster no longer has the partition, its folder is removed.
@@ -13,6 +13,7 @@ import {
   batchBaseOffset,
   batchBytes,
   batchLastOffset,
+  batchLeaderEpoch,
   firstHole,
 } from '../../../common/protocol/record-batch.ts';
 import { isCompacted } from '../log-config.ts';
@@ -36,11 +37,13 @@ export interface ReplayTarget {
   deleted?: DeletedProducers | undefined;
   /** An offset after the checkpoint has no record. */
   hasHole?: boolean;
-  /** Defined once the replay has found a gap. The log then gets no more batches. */
+  /** If it is defined, the replay compares the scanned batches with its own. It has `OpenedPartition.lastGap`, or -1. */
+  readonly comparedGap?: number | undefined;
+  /** Defined once the replay has found a gap or a difference. The log then gets no more batches. */
   gap?: Shortfall | undefined;
 }
 
-/** The log ends too early. Records below `end` were durable. */
+/** The log ends too early, or has a wrong batch. Records below `end` were durable. */
 export interface Shortfall {
   readonly reason: string;
   readonly end: number;
@@ -74,7 +77,7 @@ export async function endReplay(target: ReplayTarget, lacksPoints: boolean): Pro
   const { stored, point, changes, deleted, hasHole, gap } = target;
   const { log } = stored;
   const end = Math.max(point?.offset ?? 0, changes.syncedOffset, gap?.end ?? 0);
-  if (log.logEndOffset < end) {
+  if (log.logEndOffset < end || gap !== undefined) {
     const reason =
       gap?.reason ?? `it ends at ${log.logEndOffset}, but records up to offset ${end} were durable`;
     return { reason, end };
@@ -86,6 +89,19 @@ export async function endReplay(target: ReplayTarget, lacksPoints: boolean): Pro
   if ((isUnknown || hasHole === true) && isCompacted(log.config)) stored.raiseCompactionEnd(log.logEndOffset);
   stored.advanceDurable(log.writtenOffset);
   return undefined;
+}
+
+/** No checksum covers the base offset and the leader epoch of a batch, so the scan may have accepted damage there. */
+function differs(
+  { stored: { log }, point, comparedGap }: ReplayTarget,
+  bytes: Uint8Array,
+  at: number,
+): boolean {
+  const baseOffset = batchBaseOffset(bytes, at) as Offset;
+  if (comparedGap === undefined || baseOffset < Math.max(point!.offset, log.logStartOffset)) return false;
+  return (
+    baseOffset === comparedGap || log.epochs.epochFor(baseOffset) !== Math.max(0, batchLeaderEpoch(bytes, at))
+  );
 }
 
 /** Pending bytes that trigger a flush. Limits the memory of a replay, and the work that a kill undoes. */
@@ -175,6 +191,8 @@ export class StoreReplay {
       if (lastOffset >= limit) break;
       if (baseOffset >= recoveryPoint && lastOffset < log.segments[0]!.baseOffset)
         (target.deleted ??= new DeletedProducers(recoveryPoint)).apply(bytes, at);
+      if (lastOffset < log.logEndOffset && differs(target, bytes, at))
+        return { reason: `its batch at offset ${baseOffset} differs from the write-ahead log`, end: 0 };
       if (lastOffset < log.logEndOffset) continue;
       // The log start is within this batch. Its entry follows.
       if (baseOffset < log.logEndOffset && log.logEndOffset === log.segments[0]!.baseOffset)

@@ -41,11 +41,13 @@ function saveBatches(saving: Saving, { bytes, group }: WalAppendEntry): void {
   }
 }
 
-/** Undefined if this start cannot tell all that a later recovery must know. */
+/** False if this start cannot tell all that a later recovery must know. */
+export const canOpenLate = ({ point, older }: OpenPartitionOptions): boolean =>
+  point !== undefined && point.segment !== unknownPosition.segment && older === undefined;
+
 async function recoveryOf({ kept, given }: UnreplayedLog): Promise<UnfinishedRecovery | undefined> {
-  const { point, older, truncatedTo, syncedOffset } = given;
-  if (point === undefined || point.segment === unknownPosition.segment) return kept.unfinished;
-  if (older !== undefined) return undefined;
+  const { point, truncatedTo, syncedOffset } = given;
+  if (point === undefined || !canOpenLate(given)) return kept.unfinished;
   const logged = await given.loggedRange?.();
   return { point, syncedOffset, logged, ...(truncatedTo < Infinity && { truncatedTo }) };
 }
@@ -66,11 +68,12 @@ export async function saveUnreplayed(store: LogStore, logs: readonly UnreplayedL
   }
   for (const saving of savings.values()) {
     const { kept, given, path } = saving;
-    if (saving.bytes > 0) {
-      await syncAndRelease(files.lease(path), 0);
-      files.drop(path);
-      await disk.syncDirectory(given.context.directory);
-    }
+    // The log has been in service since an earlier start wrote that file, and may have another history now.
+    const isStale = saving.bytes === 0 && canOpenLate(given) && disk.exists(path);
+    if (saving.bytes > 0) await syncAndRelease(files.lease(path), 0);
+    files.drop(path);
+    if (isStale) disk.remove(path);
+    if (isStale || saving.bytes > 0) await disk.syncDirectory(given.context.directory);
     const { logStartOffset } = given;
     const offset = Math.max(kept.offset, saving.end, logStartOffset);
     const point = { ...kept, offset, snapshot: offset, logStartOffset, unfinished: await recoveryOf(saving) };

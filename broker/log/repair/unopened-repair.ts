@@ -47,6 +47,8 @@ interface Damage extends UnopenedLog {
   readonly hasHistory: (offset: number, epoch: number) => boolean;
   /** Compaction may have changed the damaged batches. */
   readonly mayBeCompacted: boolean;
+  /** The checksum of the first batch is right. So a base offset or a leader epoch is wrong. */
+  readonly hasChecksum: boolean;
 }
 
 interface Replacement {
@@ -77,14 +79,18 @@ async function measure(log: UnopenedLog, { path, ...start }: DamagedBatch, file:
   const hasHistory = (offset: number, epoch: number): boolean =>
     epoch === nextEpoch || (offset < point.offset && epoch === epochs.epochFor(offset as Offset));
   const mayBeCompacted = start.offset < (point.compactionEnd ?? Infinity);
-  return { ...log, path, file, start, end, headerAt, hasHistory, mayBeCompacted };
+  const range = { from: start.position, to: end.position, isWhole: true };
+  const hasChecksum =
+    (await scanBatches({ file: reads, crc32c: context.crc32c, ...range }).next()).done !== true;
+  return { ...log, path, file, start, end, headerAt, hasHistory, mayBeCompacted, hasChecksum };
 }
 
-/** One damaged byte leaves enough of `header` to tell its batch. */
-function isHeaderOf(header: Uint8Array, batch: Uint8Array): boolean {
+/** Counts three parts of `header` that equal those of the batch. One damaged byte leaves two, which are enough to tell the batch. */
+function equalParts(header: Uint8Array, batch: Uint8Array): number {
   const has = (field: (bytes: Uint8Array, at: number) => number): boolean =>
     field(header, 0) === field(batch, 0);
-  return has(batchLeaderEpoch) && (has(batchCrc) || (has(batchBaseOffset) && has(batchBytes)));
+  return [has(batchLeaderEpoch), has(batchCrc), has(batchBaseOffset) && has(batchBytes)].filter(Boolean)
+    .length;
 }
 
 /** Resolves to false if the source lacks the first damaged batch. Only that one must be whole for the next recovery to get further. */
@@ -98,7 +104,10 @@ async function overwrite(damage: Damage, source: BatchSource): Promise<boolean> 
     if (lastOffset >= end.offset || position + batch.length > end.position) continue;
     const isUnchanged = !damage.mayBeCompacted && firstHole(batch, offset) === undefined;
     const isKnown = isUnchanged && damage.hasHistory(lastOffset, batchLeaderEpoch(batch, 0));
-    if (!isKnown && !isHeaderOf(await damage.headerAt(position), batch)) continue;
+    const parts = equalParts(await damage.headerAt(position), batch);
+    // The source has the same damage. It may be this very folder.
+    if (parts === 3 && damage.hasChecksum) break;
+    if (!isKnown && parts < 2) continue;
     file.writeSync([batch], position);
     position += batch.length;
     offset = lastOffset + 1;
@@ -183,18 +192,6 @@ async function rewrite(logs: StoreWithDamage, damage: Damage, replacement: Repla
   await disk.syncDirectory(directory);
 }
 
-async function hasChecksum({ file, context, start, end }: Damage): Promise<boolean> {
-  const reads = withoutReadErrors((into, position) => file.read(into, position));
-  const scan = scanBatches({
-    file: reads,
-    crc32c: context.crc32c,
-    from: start.position,
-    to: end.position,
-    isWhole: true,
-  });
-  return (await scan.next()).done !== true;
-}
-
 /** Resolves to false if no source has the batch. */
 async function repairBatch(
   logs: StoreWithDamage,
@@ -207,8 +204,8 @@ async function repairBatch(
   using lease = log.context.files.lease(path);
   const damage = await measure(log, { path, position: batch.position, offset: batch.offset }, lease.file);
   for (const source of sources) if (await overwrite(damage, source)) return true;
-  // The checksum is right, so the wrong base offset may be that of the next batch. A rewrite would then remove an intact one.
-  if (await hasChecksum(damage)) return false;
+  // The wrong base offset may be that of the next batch. A rewrite would then remove an intact one.
+  if (damage.hasChecksum) return false;
   let replacement: Replacement | undefined;
   for (const source of sources) replacement ??= await compactedAt(damage, source);
   // The records are deleted, and only their producers were needed.

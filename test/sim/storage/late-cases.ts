@@ -6,18 +6,11 @@ import type { Simulation } from '../../support/mutation/simulation-process.ts';
 import type { SeedRange } from './cases.ts';
 import type { CaseCounts } from './store-lives.ts';
 
-const file = 'broker/log/recovery/store-open.ts';
 plantBug({
   name: 'a start refuses each log that has a point',
-  file,
+  file: 'broker/log/recovery/store-open.ts',
   find: 'options.point?.unfinished !== undefined',
   replace: 'options.point?.unfinished !== undefined || (options.point?.segment ?? -1) >= 0',
-});
-plantBug({
-  name: 'that start opens these logs late',
-  file,
-  find: 'points.get(name)?.unfinished === undefined',
-  replace: 'false',
 });
 
 const cases = await import('./cases.ts');

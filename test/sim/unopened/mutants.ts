@@ -1,6 +1,6 @@
 /** Bugs in the repair and the late opening of damaged logs. They are planted to test that the stories and the storage model find them. */
 import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
-import { lostRecords, removedRecordsReturn } from '../storage/harms.ts';
+import { abortedRecordsRead, lostRecords, removedRecordsReturn } from '../storage/harms.ts';
 
 const repair = 'broker/log/repair/unopened-repair.ts';
 const lateOpening = 'broker/log/recovery/late-opening.ts';
@@ -23,6 +23,7 @@ export const mutants: readonly PlantedBug[] = [
     replace: '',
     expects: staysDamaged,
     words: ['crashInRewrite'],
+    seed: 2,
   },
   {
     name: 'a late opening forgets an unfinished truncation',
@@ -30,6 +31,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'recovery.truncatedTo ?? Infinity',
     replace: 'Infinity',
     expects: new RegExp(`${removedRecordsReturn.source}|${lostRecords.source}`),
+    seed: 4,
   },
   {
     name: 'a start saves batches that a truncation has removed',
@@ -39,20 +41,42 @@ export const mutants: readonly PlantedBug[] = [
     expects: new RegExp(`${removedRecordsReturn.source}|${lostRecords.source}`),
   },
   {
+    name: 'a late opening uses the saved batches of an earlier one',
+    file: saving,
+    find: 'disk.remove(path);',
+    replace: ';',
+    expects: lostRecords,
+    seed: 3,
+  },
+  {
     name: 'a log is in service before its checkpoint',
     file: lateOpening,
     find: 'await checkpointer.run();',
     replace: '',
-    expects: /acknowledged records are lost/,
-    words: ['powerCutAfterHealing'],
+    expects: new RegExp(`${removedRecordsReturn.source}|${lostRecords.source}`),
   },
   {
     name: 'a late opening trusts the lists of aborts up to the saved batches',
     file: lateOpening,
     find: 'point: recovery.point,',
     replace: 'point: kept,',
-    expects: /aborted records are read|a replica stays damaged/,
-    words: ['transactionsAreAborted'],
+    expects: abortedRecordsRead,
+  },
+  {
+    name: 'a recovery takes the leader epochs of its checkpoint from the batches',
+    file: 'broker/log/recovery/partition-recovery.ts',
+    find: 'stored ?? (',
+    replace: '(',
+    expects: /the leader epochs are wrong/,
+    words: ['headersAreDamaged'],
+  },
+  {
+    name: 'a replay does not compare the batches that the log has',
+    file: 'broker/log/recovery/store-replay.ts',
+    find: 'differs(target, bytes, at)',
+    replace: 'false',
+    expects: /the leader epochs are wrong|the log has another end/,
+    words: ['headersAreDamaged'],
   },
   {
     name: 'folders that were set aside give no batches',
@@ -67,14 +91,14 @@ export const mutants: readonly PlantedBug[] = [
     file: 'broker/log/repair/closed-folders.ts',
     find: 'unopened ?? []',
     replace: '[]',
-    expects: /a whole replica is copied|a replica stays damaged/,
-    words: ['allReplicasAreDamaged'],
+    expects: /a whole replica is copied/,
+    words: ['onlyCopyCannotBeOpened'],
   },
   {
     name: 'a batch of any leader epoch overwrites the damage',
     file: repair,
-    find: 'has(batchLeaderEpoch) &&',
-    replace: '',
+    find: 'parts < 2',
+    replace: 'parts < 1',
     expects: /a record of another history is served/,
     words: ['staleCopyHasAnotherHistory'],
   },
@@ -93,5 +117,6 @@ export const mutants: readonly PlantedBug[] = [
     replace: '',
     expects: /the log does not know that it is compacted|a replica stays damaged/,
     words: ['crashInRewrite'],
+    seed: 5,
   },
 ];

@@ -10,7 +10,8 @@ scenario(
   stories.allReplicasAreDamaged,
 );
 scenario('a replica that is out of sync repairs the only one in sync', stories.onlyCopyIsOutOfSync);
-scenario('a healed replica keeps its next record through a power cut', stories.powerCutAfterHealing);
+scenario('a folder that cannot be opened repairs another one', stories.onlyCopyCannotBeOpened);
+scenario('a start does not believe a damaged base offset or leader epoch', stories.headersAreDamaged);
 scenario('a healed replica knows all its aborted transactions', stories.transactionsAreAborted);
 scenario('a folder that was set aside repairs a replica that cannot be opened', stories.onlyCopyIsSetAside);
 scenario('a folder that was set aside repairs an open log', stories.openLogNeedsSetAsideCopy);

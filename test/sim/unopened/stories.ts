@@ -15,6 +15,7 @@ const flipAt =
   (position: number): Harm =>
   (batch) =>
     void (batch[position < 0 ? batch.length + position : position]! ^= 0x10);
+const lowerEpoch: Harm = (batch) => void batch.fill(0, 12, 16);
 const harms: readonly Harm[] = [flipAt(-2), flipAt(6), flipAt(11), flipAt(18), (batch) => batch.fill(0)];
 
 /** Damages the batch with this offset on the device of a broker that is down. */
@@ -104,19 +105,49 @@ export async function onlyCopyIsOutOfSync(actors: Actors, seed: number): Promise
   assert.ok(!cluster.machine(2).disk.exists(`${folder}/${unreplayedName}`), 'records stay in a second file');
 }
 
-/** A recovery from the facts of the first start would lack the later record. */
-export async function powerCutAfterHealing(actors: Actors): Promise<void> {
-  const { cluster, client } = actors;
-  await leaveOneInSync(actors);
-  await damage(cluster, 2, 2);
+/** Broker 3 gets its batch from the folder that broker 2 cannot open. */
+export async function onlyCopyCannotBeOpened(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  await cluster.create(orders, [2, 3]);
+  await writeValues(actors, 2);
+  cluster.kill(3);
+  await cluster.until(() => cluster.partition().isr.length === 1);
+  cluster.cutPower(2);
+  for (const id of [2, 3]) await damage(cluster, id, id);
   await cluster.start([2]);
   await cluster.start([3]);
   await assertHeals(actors);
-  assert.equal(await client.write(2, 'later'), values.length);
-  cluster.cutPower(2, 3);
-  await cluster.start([2]);
-  await untilOpen(cluster);
-  assert.deepEqual(await cluster.values(2), [...values, 'later'], 'acknowledged records are lost');
+  assert.deepEqual(cluster.folders(3), ['orders-0'], 'a whole replica is copied for one batch');
+}
+
+/** No checksum covers these fields. Each round damages them before and after the recovery point, and in the last batch. */
+export async function headersAreDamaged({ cluster, client, admin }: Actors): Promise<void> {
+  await cluster.create(orders, [2]);
+  // A restart after a crash raises the leader epoch, so that a damaged one can be lower.
+  const restart = async (harm?: () => Promise<void>): Promise<void> => {
+    cluster.kill(2);
+    await harm?.();
+    await cluster.start([2]);
+    await cluster.until(() => cluster.replica(2)?.leader !== undefined);
+  };
+  await restart();
+  let sequence = 0;
+  for (const [back, harm] of [
+    [1, flipAt(6)],
+    [1, flipAt(12)],
+    [2, lowerEpoch],
+    [3, lowerEpoch],
+  ] as const) {
+    for (let count = 0; count < 5; count++) {
+      await client.write(2, 'value', { sequence: sequence++ });
+      if (count === 0 || count === 2) await checkpoints(cluster);
+    }
+    const { starts } = cluster.log(2).epochs;
+    await restart(() => damage(cluster, 2, sequence - back, harm));
+    assert.equal(cluster.log(2).logEndOffset, sequence, 'the log has another end');
+    assert.deepEqual(cluster.log(2).epochs.starts.slice(0, -1), starts, 'the leader epochs are wrong');
+  }
+  await admin.deleteTopic();
 }
 
 /** The start must rebuild a list of aborts from damaged batches. Only the write-ahead log has the second abort. */
