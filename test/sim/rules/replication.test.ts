@@ -144,7 +144,7 @@ scenario(
 );
 
 scenario(
-  'rule 35: a leader that reads an inverted bit copies its partition again, and logs it',
+  'rule 35: a leader that reads an inverted bit repairs its file, and logs it',
   async ({ cluster, client, admin }) => {
     await cluster.create(orders, [2, 3, 1], twoInSync);
     for (const value of ['first', 'second']) await client.write(2, value);
@@ -158,8 +158,8 @@ scenario(
     disk.open(logPath, 'write').writeSync([Buffer.from('g')], position);
 
     assert.deepEqual(await cluster.client.read(orders), ['first', 'second']);
-    await cluster.until(() => cluster.warnings.includes('2: a damaged replica is copied again'));
-    assert.ok(cluster.folders(2).includes('orders-0 stray'), 'its other records stay');
+    assert.ok(cluster.warnings.includes('2: damaged records are repaired'));
+    assert.ok(Buffer.from(disk.readFile(logPath)).includes('first'));
   },
 );
 
