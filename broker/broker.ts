@@ -68,6 +68,7 @@ import { producePart, producePath } from './parts/produce.ts';
 import { producerBudgetPart } from './parts/producer-budget.ts';
 import { repairsPart } from './parts/repairs.ts';
 import { type ScrubPart, scrubPart } from './parts/scrub.ts';
+import { straysPart } from './parts/strays.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 import { undeletePart } from './parts/undelete.ts';
 import type { FeatureCommandRoutes } from './server/api/admin-dependencies.ts';
@@ -157,6 +158,7 @@ export class Broker {
     this.#add(foldsPart(context, partitions, produce.handler, protection));
     this.#add(undeletePart(context, partitions));
     this.#add(keptPart(context, keptInBucket));
+    this.#add(straysPart(context, partitions));
     const { housekeeping } = this.#add(
       backgroundPart(context, partitions, protection.retention, this.#parts),
     );

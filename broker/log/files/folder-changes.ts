@@ -13,11 +13,13 @@ export interface FolderContext {
   readonly logger: Logger;
   /** Undefined before the logs are opened. */
   readonly files?: FilePool;
+  /** A running broker sets it. */
+  onSetAside?: () => void;
 }
 
 type NamedLog = { readonly topic: string; readonly partition: number; readonly directory: string };
 
-/** Renames the folder of a partition, if there is one. The broker neither uses nor deletes it. */
+/** Renames the folder of a partition, if there is one. `host/stray-upkeep.ts` decides when it is deleted. */
 export function setAside(context: FolderContext, path: string): void {
   const { disk, directory, random, logger } = context;
   if (!disk.exists(path)) return;
@@ -28,6 +30,7 @@ export function setAside(context: FolderContext, path: string): void {
   // The pool finds open files by their paths. The next log with this name would write into the stray folder.
   context.files?.dropFolders(new Set([path]));
   logger.warn('folder renamed; the broker no longer uses it', { from: name, to: strayName });
+  context.onSetAside?.();
 }
 
 /** Renames the folder of a log that will be deleted. Returns the new path. */

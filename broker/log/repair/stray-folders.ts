@@ -5,7 +5,6 @@ import type { TopicId } from '../../../common/base/brand.ts';
 import type { FolderContext } from '../files/folder-changes.ts';
 import { partitionOfStray } from '../files/partition-folder.ts';
 import { topicIdIn } from '../recovery/renamed-topics.ts';
-import { segmentBaseOffset } from '../segment/segment.ts';
 
 export interface StrayFolder {
   readonly path: string;
@@ -32,11 +31,5 @@ export class StrayFolders {
 
   of(topicId: TopicId, partition: number): StrayFolder[] {
     return this.all().filter((folder) => folder.topicId === topicId && folder.partition === partition);
-  }
-
-  /** The base offsets of the segment files, ascending. */
-  segmentsOf({ path }: StrayFolder): number[] {
-    const entries = this.#context.disk.list(path);
-    return entries.flatMap(({ name }) => segmentBaseOffset(name, '.log') ?? []).sort((a, b) => a - b);
   }
 }

@@ -276,6 +276,7 @@ export const storageMetrics: Readonly<
     | 'repairedRanges'
     | 'repairedBytes'
     | 'damaged'
+    | 'strays'
     | 'openFiles'
     | 'diskReads'
     | 'sentBytes'
@@ -328,6 +329,10 @@ export const storageMetrics: Readonly<
   damaged: gauge(
     'caudal_damaged_partitions',
     'Partitions that are not served because their durable data is damaged.',
+  ),
+  strays: gauge(
+    'caudal_stray_directories',
+    'Directories that the broker does not serve, such as that of a replaced replica. They may have deleted records.',
   ),
   quarantined: gauge(
     'caudal_quarantined_ranges',

@@ -258,6 +258,7 @@ scenario('Stray folders', async (page) => {
     const log = await whileStopped(copy);
     page.sees(log, 'broker serves');
     assert.match(log, /"strays":1/);
+    await untilMetric(broker, /^caudal_stray_directories\S* [1-9]/);
   } finally {
     await other.remove();
   }

@@ -60,6 +60,7 @@ const host = [
   'transactions',
   'kept',
   'deleted-topic-purger.ts',
+  'stray-upkeep.ts',
   'kept-upkeep.ts',
   'background-work.ts',
 ].map((name) => `broker/host/${name}`);

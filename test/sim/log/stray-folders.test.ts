@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { setAside } from '../../../broker/log/files/folder-changes.ts';
+import { segmentBasesIn } from '../../../broker/log/repair/closed-folders.ts';
 import { StrayFolders } from '../../../broker/log/repair/stray-folders.ts';
 import { Follower } from './follower.ts';
 
@@ -19,7 +20,7 @@ test('a stray directory is listed by the topic id in its partition.metadata, wit
   assert.equal(strays.all().length, 2);
   assert.deepEqual(strays.of(topicId, 1), []);
   assert.deepEqual(
-    strays.of(topicId, 0).map((folder) => strays.segmentsOf(folder)),
+    strays.of(topicId, 0).map(({ path }) => segmentBasesIn(follower.disk, path)),
     [segments.map(({ baseOffset }) => baseOffset)],
   );
 });

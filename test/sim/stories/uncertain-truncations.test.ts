@@ -97,7 +97,7 @@ for (const [cause, { flushMode, apply }] of Object.entries(causes)) {
       apply(fixture.disk);
       await fixture.start();
       await cluster.untilWhole();
-      assert.deepEqual(cluster.folders(1), ['orders-0', 'orders-0 stray']);
+      assert.ok(cluster.warnings.includes('1: a damaged replica is copied again'));
       assert.deepEqual(await cluster.values(1), ['a', 'b', 'c']);
       await cluster.stop(1);
       await fixture.start();

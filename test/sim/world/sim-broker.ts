@@ -12,6 +12,7 @@ import '../../../broker/features/telemetry/client-telemetry.ts';
 import '../../../broker/host/controller/single-balance.ts';
 import '../../../broker/host/replication/repair/range-repairs.ts';
 import '../../../broker/host/replication/repair/unopened-repairs.ts';
+import '../../../broker/host/stray-upkeep.ts';
 import { Broker } from '../../../broker/broker.ts';
 import type { BrokerOptions } from '../../../broker/parts/context.ts';
 import { loadConfig } from '../../../broker/config.ts';

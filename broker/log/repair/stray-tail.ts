@@ -1,0 +1,59 @@
+// Finds where the records of a stray directory end, and their last leader epoch. No checkpoint describes such a directory, so its
+// newest files are scanned.
+
+import { batchLastOffset, batchLeaderEpoch } from '../../../common/protocol/record-batch.ts';
+import { unreplayedName } from '../files/partition-folder.ts';
+import type { LogStore } from '../log-store.ts';
+import { isDamagedRange, scanPastDamage, withoutReadErrors } from './damage-scan.ts';
+
+export interface StrayTail {
+  /** The offset after the last intact batch; 0 without one. */
+  readonly endOffset: number;
+  readonly epoch: number;
+  /** Damaged bytes follow that batch. A person may still get records from them. */
+  readonly isCutOff: boolean;
+}
+
+const noTail: StrayTail = { endOffset: 0, epoch: -1, isCutOff: false };
+
+async function tailOfFile(store: LogStore, path: string, isStopped: () => boolean): Promise<StrayTail> {
+  const { disk, crc32c } = store.context;
+  const file = disk.open(path, 'read');
+  let tail = noTail;
+  try {
+    for await (const step of scanPastDamage({
+      file: withoutReadErrors((into, position) => file.read(into, position)),
+      crc32c,
+      start: { position: 0, offset: 0 },
+      end: { position: file.size(), offset: Infinity },
+    })) {
+      if (isStopped()) break;
+      if (isDamagedRange(step)) tail = { ...tail, isCutOff: true };
+      else {
+        const endOffset = batchLastOffset(step.bytes, step.start) + 1;
+        tail = { endOffset, epoch: batchLeaderEpoch(step.bytes, step.start), isCutOff: false };
+      }
+    }
+  } finally {
+    file.close();
+  }
+  return tail;
+}
+
+/** The result is wrong once `isStopped` returns true. Rejects with DiskError. */
+export async function readTail(
+  store: LogStore,
+  folder: string,
+  isStopped: () => boolean,
+): Promise<StrayTail> {
+  const names = store.context.disk.list(folder).map(({ name }) => name);
+  const segments = names.filter((name) => /^\d+\.log(\.swap)?$/.test(name)).sort();
+  let tail = noTail;
+  while (tail.endOffset === 0 && segments.length > 0) {
+    const earlier = await tailOfFile(store, `${folder}/${segments.pop()}`, isStopped);
+    tail = { ...earlier, isCutOff: earlier.isCutOff || tail.isCutOff };
+  }
+  if (!names.includes(unreplayedName)) return tail;
+  const unreplayed = await tailOfFile(store, `${folder}/${unreplayedName}`, isStopped);
+  return unreplayed.endOffset > tail.endOffset ? unreplayed : tail;
+}
