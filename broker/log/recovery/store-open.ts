@@ -303,7 +303,7 @@ async function finishLogs(opening: Opening): Promise<void> {
 /** The files of a damaged log may have been repaired before this start, or its saved batches may be enough. Rejects with DiskError. */
 async function openRepaired(opening: Opening, checkpointer: Checkpointer): Promise<void> {
   const { store, damaged, options } = opening;
-  for (const name of [...damaged.keys()]) {
+  for (const name of damaged.keys()) {
     const unopened = damaged.unopened(name);
     if (unopened === undefined) continue;
     const { config } = options.known(unopened.kept.topicId, unopened.kept.partition)!;

@@ -54,6 +54,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'await checkpointer.run();',
     replace: '',
     expects: new RegExp(`${removedRecordsReturn.source}|${lostRecords.source}`),
+    seed: 4,
   },
   {
     name: 'a late opening trusts the lists of aborts up to the saved batches',
@@ -61,6 +62,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'point: recovery.point,',
     replace: 'point: kept,',
     expects: abortedRecordsRead,
+    seed: 26,
   },
   {
     name: 'a recovery takes the leader epochs of its checkpoint from the batches',

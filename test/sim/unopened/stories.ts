@@ -202,12 +202,14 @@ export async function openLogNeedsSetAsideCopy(actors: Actors): Promise<void> {
   await writeValues(actors, 2);
   cluster.kill(3);
   await damage(cluster, 3, 3);
-  await cluster.stop(2);
-  await damage(cluster, 2, 0, harms.at(-1));
+  await cluster.until(() => cluster.partition().isr.length === 1);
   cluster.cut(3, 2);
-  await cluster.start([2, 3]);
+  await cluster.start([3]);
   await cluster.until(() => cluster.folders(3).includes('orders-0 stray'));
+  await cluster.stop(2);
   cluster.heal();
+  await damage(cluster, 2, 0, harms.at(-1));
+  await cluster.start([2]);
   await assertHeals(actors);
 }
 
