@@ -60,7 +60,8 @@ export interface RecoveryPoint {
 
 /** The facts of the start that has found the damage (`OpenPartitionOptions`). The write-ahead log no longer has them. */
 export interface UnfinishedRecovery {
-  readonly point: RecoveryPoint;
+  /** Missing for a log that is newer than the last checkpoint. */
+  readonly point?: RecoveryPoint | undefined;
   readonly truncatedTo?: number;
   readonly syncedOffset?: number | undefined;
   readonly logged?: { readonly from: number; readonly end: number } | undefined;

@@ -98,7 +98,8 @@ function differs(
   at: number,
 ): boolean {
   const baseOffset = batchBaseOffset(bytes, at) as Offset;
-  if (comparedGap === undefined || baseOffset < Math.max(point!.offset, log.logStartOffset)) return false;
+  if (comparedGap === undefined || baseOffset < Math.max(point?.offset ?? 0, log.logStartOffset))
+    return false;
   return (
     baseOffset === comparedGap || log.epochs.epochFor(baseOffset) !== Math.max(0, batchLeaderEpoch(bytes, at))
   );

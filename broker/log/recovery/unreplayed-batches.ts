@@ -6,6 +6,7 @@
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { unknownPosition } from '../damaged-partitions.ts';
 import { unreplayedName } from '../files/partition-folder.ts';
+import { partitionMetadataName } from '../files/partition-metadata.ts';
 import type { RecoveryPoint, UnfinishedRecovery } from '../files/recovery-checkpoint.ts';
 import type { LogStore } from '../log-store.ts';
 import { syncAndRelease } from '../segment/file-pool.ts';
@@ -42,12 +43,12 @@ function saveBatches(saving: Saving, { bytes, group }: WalAppendEntry): void {
 }
 
 /** False if this start cannot tell all that a later recovery must know. */
-export const canOpenLate = ({ point, older }: OpenPartitionOptions): boolean =>
-  point !== undefined && point.segment !== unknownPosition.segment && older === undefined;
+export const canOpenLate = ({ point, older, mayStartLater }: OpenPartitionOptions): boolean =>
+  !mayStartLater && point?.segment !== unknownPosition.segment && older === undefined;
 
 async function recoveryOf({ kept, given }: UnreplayedLog): Promise<UnfinishedRecovery | undefined> {
   const { point, truncatedTo, syncedOffset } = given;
-  if (point === undefined || !canOpenLate(given)) return kept.unfinished;
+  if (!canOpenLate(given)) return kept.unfinished;
   const logged = await given.loggedRange?.();
   return { point, syncedOffset, logged, ...(truncatedTo < Infinity && { truncatedTo }) };
 }
@@ -72,6 +73,10 @@ export async function saveUnreplayed(store: LogStore, logs: readonly UnreplayedL
     const isStale = saving.bytes === 0 && canOpenLate(given) && disk.exists(path);
     if (saving.bytes > 0) await syncAndRelease(files.lease(path), 0);
     files.drop(path);
+    // No checkpoint has synced the topic id of this folder.
+    const idPath = `${given.context.directory}/${partitionMetadataName}`;
+    if (saving.bytes > 0 && (given.point?.offset ?? 0) === 0) await syncAndRelease(files.lease(idPath));
+    files.drop(idPath);
     if (isStale) disk.remove(path);
     if (isStale || saving.bytes > 0) await disk.syncDirectory(given.context.directory);
     const { logStartOffset } = given;

@@ -18,6 +18,7 @@ import {
 import { emptyBatches } from '../batch/empty-batches.ts';
 import { type DamagedBatch, DamagedLogError } from '../corrupt-log.ts';
 import { unknownPosition, type UnopenedLog } from '../damaged-partitions.ts';
+import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import type { LogConfig } from '../log-config.ts';
 import { openLate, type StoreWithDamage } from '../recovery/late-opening.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
@@ -36,7 +37,10 @@ export interface UnopenedOrder {
   readonly isIrreplaceable: boolean;
 }
 
-interface Damage extends UnopenedLog {
+/** Only a log with a recovery point has durable batches in its segments. */
+type CheckpointedLog = UnopenedLog & { readonly point: RecoveryPoint };
+
+interface Damage extends CheckpointedLog {
   readonly path: string;
   readonly file: DiskFile;
   readonly start: FileMark;
@@ -59,9 +63,13 @@ interface Replacement {
 const replacementBytesMax = 64 << 20;
 const copyStepBytes = 1 << 20;
 
-async function measure(log: UnopenedLog, { path, ...start }: DamagedBatch, file: DiskFile): Promise<Damage> {
-  const { context, recovery } = log;
-  const { point, syncedOffset = 0, truncatedTo = Infinity } = recovery;
+async function measure(
+  log: CheckpointedLog,
+  { path, ...start }: DamagedBatch,
+  file: DiskFile,
+): Promise<Damage> {
+  const { context, recovery, point } = log;
+  const { syncedOffset = 0, truncatedTo = Infinity } = recovery;
   const reads = withoutReadErrors((into, position) => file.read(into, position));
   const headerAt = async (position: number): Promise<Uint8Array> => {
     const header = new Uint8Array(batchHeaderBytes);
@@ -153,10 +161,10 @@ async function compactedAt(damage: Damage, source: BatchSource): Promise<Replace
 async function rewrite(logs: StoreWithDamage, damage: Damage, replacement: Replacement): Promise<void> {
   const { kept, recovery, context, path, file, start, end } = damage;
   const { disk, directory, files } = context;
-  const { snapshotAt: _, ...before } = recovery.point;
+  const { snapshotAt: _, ...before } = damage.point;
   const isAtPoint = segmentBaseOffset(path.slice(directory.length + 1), '.log') === before.segment;
   const point = {
-    ...(isAtPoint ? { ...before, position: 0, firstTimestamp: -1, indexed: undefined } : recovery.point),
+    ...(isAtPoint ? { ...before, position: 0, firstTimestamp: -1, indexed: undefined } : damage.point),
     compactionEnd: Math.max(before.compactionEnd ?? kept.offset, replacement.compactionEnd),
     ...(before.unprovenEnd !== undefined && { unprovenEnd: kept.offset }),
   };
@@ -200,9 +208,14 @@ async function repairBatch(
   { sources, isIrreplaceable }: UnopenedOrder,
 ): Promise<boolean> {
   const path = log.context.directory + batch.path.slice(batch.path.lastIndexOf('/'));
-  if (!log.context.disk.exists(path)) return false;
+  const { point } = log.recovery;
+  if (point === undefined || !log.context.disk.exists(path)) return false;
   using lease = log.context.files.lease(path);
-  const damage = await measure(log, { path, position: batch.position, offset: batch.offset }, lease.file);
+  const damage = await measure(
+    { ...log, point },
+    { path, position: batch.position, offset: batch.offset },
+    lease.file,
+  );
   for (const source of sources) if (await overwrite(damage, source)) return true;
   // The wrong base offset may be that of the next batch. A rewrite would then remove an intact one.
   if (damage.hasChecksum) return false;

@@ -7,10 +7,10 @@ import type { SeedRange } from './cases.ts';
 import type { CaseCounts } from './store-lives.ts';
 
 plantBug({
-  name: 'a start refuses each log that has a point',
+  name: 'a start refuses each log that it can open late',
   file: 'broker/log/recovery/store-open.ts',
   find: 'options.point?.unfinished !== undefined',
-  replace: 'options.point?.unfinished !== undefined || (options.point?.segment ?? -1) >= 0',
+  replace: 'options.point?.unfinished !== undefined || canOpenLate(options)',
 });
 
 const cases = await import('./cases.ts');

@@ -15,6 +15,10 @@ scenario('a start does not believe a damaged base offset or leader epoch', stori
 scenario('a healed replica knows all its aborted transactions', stories.transactionsAreAborted);
 scenario('a folder that was set aside repairs a replica that cannot be opened', stories.onlyCopyIsSetAside);
 scenario('a folder that was set aside repairs an open log', stories.openLogNeedsSetAsideCopy);
+scenario(
+  'a start does not believe a damaged leader epoch in a log without a checkpoint',
+  stories.newLogHasDamagedEpoch,
+);
 scenario('a follower gets only its damaged batch again', stories.unneededReplicaIsNotCopied);
 scenario('a batch of another leader epoch repairs nothing', stories.staleCopyHasAnotherHistory);
 scenario(

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { unreplayedName } from '../../../broker/log/files/partition-folder.ts';
 import { segmentName } from '../../../broker/log/segment/segment.ts';
+import { offset } from '../../../common/base/brand.ts';
 import { batchBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
 import { type Actors, twoInSync } from '../scenario/scenario.ts';
@@ -18,13 +19,13 @@ const flipAt =
 const lowerEpoch: Harm = (batch) => void batch.fill(0, 12, 16);
 const harms: readonly Harm[] = [flipAt(-2), flipAt(6), flipAt(11), flipAt(18), (batch) => batch.fill(0)];
 
-/** Damages the batch with this offset on the device of a broker that is down. */
-async function damage(cluster: ScriptedCluster, id: number, offset: number, harm = harms[0]!): Promise<void> {
+/** Damages the batch with the offset `held` on the device of a broker that is down. */
+async function damage(cluster: ScriptedCluster, id: number, held: number, harm = harms[0]!): Promise<void> {
   const { disk } = cluster.machine(id);
   const path = `${folder}/${segmentName(0)}.log`;
   const bytes = disk.readFile(path).slice();
   let at = 0;
-  while (batchLastOffset(bytes, at) < offset) at += batchBytes(bytes, at);
+  while (batchLastOffset(bytes, at) < held) at += batchBytes(bytes, at);
   const batch = bytes.subarray(at, at + batchBytes(bytes, at));
   harm(batch);
   const file = disk.open(path, 'write');
@@ -148,6 +149,17 @@ export async function headersAreDamaged({ cluster, client, admin }: Actors): Pro
     assert.deepEqual(cluster.log(2).epochs.starts.slice(0, -1), starts, 'the leader epochs are wrong');
   }
   await admin.deleteTopic();
+}
+
+export async function newLogHasDamagedEpoch({ cluster, client }: Actors): Promise<void> {
+  await cluster.create(orders, [2]);
+  for (const value of values) await client.write(2, value);
+  assert.equal(cluster.log(2).checkpoints.durable, undefined);
+  cluster.kill(2);
+  await damage(cluster, 2, values.length - 1, flipAt(12));
+  await cluster.start([2]);
+  assert.equal(cluster.log(2).epochs.epochFor(offset(values.length - 1)), 0, 'the leader epochs are wrong');
+  assert.deepEqual(await cluster.values(2), values);
 }
 
 /** The start must rebuild a list of aborts from damaged batches. Only the write-ahead log has the second abort. */
