@@ -163,7 +163,7 @@ async function scanFrom(
   },
   buffer: Uint8Array | undefined,
 ): Promise<TailEnd> {
-  const { context, reads, point, budget, older, truncatedTo } = recovery.options;
+  const { context, reads, point, budget, older, truncatedTo, clean } = recovery.options;
   const ends = knownEnds(segment, point, syncedEnd(recovery.options));
   using lease = context.files.lease(segment.logPath);
   const { crc32c } = context;
@@ -184,6 +184,11 @@ async function scanFrom(
     const baseOffset = batchBaseOffset(bytes, at);
     const isReplaced =
       baseOffset >= start.durableOffset && older?.replaces(segment.nextOffset, bytes, at) === true;
+    // After a clean stop, only a rejected batch can follow the checkpoint. No proof tells if a gap before it is real.
+    const isRejected =
+      clean && point?.segment === segment.baseOffset && step.value.position >= point.position;
+    if (isRejected && baseOffset > segment.nextOffset)
+      return { kind: 'truncated', position: step.value.position };
     // A truncation at the log start can be within a batch. It has removed that batch too.
     if (isReplaced || batchLastOffset(bytes, at) >= truncatedTo)
       return { kind: 'truncated', position: step.value.position };

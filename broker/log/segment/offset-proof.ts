@@ -203,6 +203,18 @@ export class OffsetProof {
     } catch (error) {
       this.isIncomplete = true;
       if (!isNoSpace(error) && !isOutOfFiles(error)) throw error;
+      if (entries.length === 0) this.#remove();
+    }
+  }
+
+  /** Entries of removed batches could contradict their successors. A removal needs no descriptor. */
+  #remove(): void {
+    this.exists = false;
+    this.unsyncedWrites = 0;
+    try {
+      this.#segment.context.disk.remove(this.#segment.path(suffix));
+    } catch (error) {
+      if (!isNoSpace(error)) throw error;
     }
   }
 

@@ -24,6 +24,7 @@ import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
 import { SimTimers } from '../world/sim-timers.ts';
 import { SimWorld } from '../world/sim-world.ts';
+import { DiskError, type OpenMode } from '../../../common/port/disk.ts';
 import { CompactionFixture } from './compaction-fixture.ts';
 
 const keyed = (keys: readonly string[], bytes = 1): Uint8Array =>
@@ -340,4 +341,20 @@ test('a full disk stops no roll, and the proof is completed later', async () => 
   await fixture.restart();
   await idleForMinute(fixture);
   await assertProven(fixture, [2, 6, 10]);
+});
+
+test('a truncation that cannot shorten the proof leaves no entry about the removed batches', async (context) => {
+  const fixture = await withCopied([7]);
+  fixture.log.roll();
+  const { disk, log, stored, opened } = fixture;
+  const open = disk.open.bind(disk);
+  const { mock } = context.mock.method(disk, 'open', (path: string, mode: OpenMode) => {
+    if (path.endsWith('.offsetproof')) throw new DiskError('too-many-open-files', path, 'EMFILE');
+    return open(path, mode);
+  });
+  await opened.store.truncator.truncate(stored, 0 as Offset, 'uncommitted');
+  mock.restore();
+  // It has the size of the removed batch.
+  copy(fixture, [0]);
+  assert.equal((await fixture.cold(0)).bytes, log.size);
 });

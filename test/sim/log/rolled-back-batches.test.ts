@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { closeLogStore } from '../../../broker/log/recovery/store-open.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import { DiskError } from '../../../common/port/disk.ts';
+import { placeBatch } from '../../../common/protocol/record-batch.ts';
 import { batchOfBytes } from '../../support/wire/batch.ts';
 import type { SimDiskFile } from '../world/sim-disk-file.ts';
 import { Follower } from './follower.ts';
@@ -126,4 +127,18 @@ test('a refused batch that returns after a clean stop is durable before later on
   await follower.copy(2, 0);
   await follower.loseUnsynced();
   assert.equal(follower.batches.length, 3);
+});
+
+test('a rejected batch does not return at a damaged offset after a clean stop', async () => {
+  const follower = await Follower.start({ flushMode: 'replicated' });
+  const { store, checkpointer } = follower.life.opened;
+  await follower.copy(0, 0);
+  const { logPath, size } = follower.stored.log.active;
+  await closeLogStore(store, checkpointer, 1);
+  // A full btrfs cannot shorten the file after a failed write.
+  const rejected = batchFrom(9);
+  placeBatch(rejected, 0, 5, 0);
+  follower.disk.open(logPath, 'write').writeSync([rejected], size);
+  await follower.kill();
+  assert.deepEqual(follower.batches, [[0, 0]]);
 });
