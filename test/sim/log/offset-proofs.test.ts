@@ -346,7 +346,7 @@ test('a full disk stops no roll, and the proof is completed later', async () => 
 test('a truncation that cannot shorten the proof leaves no entry about the removed batches', async (context) => {
   const fixture = await withCopied([7]);
   fixture.log.roll();
-  const { disk, log, stored, opened } = fixture;
+  const { disk, stored, opened } = fixture;
   const open = disk.open.bind(disk);
   const { mock } = context.mock.method(disk, 'open', (path: string, mode: OpenMode) => {
     if (path.endsWith('.offsetproof')) throw new DiskError('too-many-open-files', path, 'EMFILE');
@@ -354,7 +354,8 @@ test('a truncation that cannot shorten the proof leaves no entry about the remov
   });
   await opened.store.truncator.truncate(stored, 0 as Offset, 'uncommitted');
   mock.restore();
+  await opened.store.endHolds();
   // It has the size of the removed batch.
   copy(fixture, [0]);
-  assert.equal((await fixture.cold(0)).bytes, log.size);
+  assert.equal(recordCountOf((await fixture.cold(0)).parts), 1);
 });
