@@ -6,7 +6,7 @@ import { crc32c } from '../../../../../common/base/hash/crc32c.ts';
 import { joinBytes } from '../../../../../common/protocol/old-formats/join-bytes.ts';
 import { attribute, firstHole } from '../../../../../common/protocol/record-batch.ts';
 import { type BatchFields, batchOf, record } from '../../../../../test/support/wire/batch.ts';
-import { adjacentBytes, type CheckedBatches, checkSourceBatches } from './source-batches.ts';
+import { adjacentBytes, type CheckedSourceBatches, checkSourceBatches } from './source-batches.ts';
 
 const rules = {
   offsetMin: 0,
@@ -18,7 +18,7 @@ const rules = {
 };
 const pair = (baseOffset: number, fields: BatchFields = {}): Uint8Array =>
   batchOf([record('a'), record('b')], { baseOffset, ...fields });
-const check = (...batches: readonly Uint8Array[]): CheckedBatches =>
+const check = (...batches: readonly Uint8Array[]): CheckedSourceBatches =>
   checkSourceBatches(joinBytes(batches), rules, crc32c);
 
 const invalid: Readonly<Record<string, Uint8Array>> = {

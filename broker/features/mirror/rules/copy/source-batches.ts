@@ -39,7 +39,7 @@ export interface SourceRules {
   readonly enoughBytes: number;
 }
 
-export interface CheckedBatches {
+export interface CheckedSourceBatches {
   /** The valid batches at the start of the bytes. They may have gaps between them. */
   readonly bytes: Uint8Array;
   readonly count: number;
@@ -87,13 +87,17 @@ function contentFault(bytes: Uint8Array, at: number): string | undefined {
   }
 }
 
-export function checkSourceBatches(bytes: Uint8Array, rules: SourceRules, crc32c: Crc32c): CheckedBatches {
+export function checkSourceBatches(
+  bytes: Uint8Array,
+  rules: SourceRules,
+  crc32c: Crc32c,
+): CheckedSourceBatches {
   let at = 0;
   let count = 0;
   let nextOffset = rules.offsetMin;
   let fault: string | undefined;
   /** The result without the last batch, if a gap precedes that batch. */
-  let beforeGap: CheckedBatches | undefined;
+  let beforeGap: CheckedSourceBatches | undefined;
   while (count < rules.batchesMax && at + batchHeaderBytes <= bytes.length && !isOldEntry(bytes, at)) {
     fault = framingFault(bytes, at, rules);
     const end = at + batchBytes(bytes, at);
