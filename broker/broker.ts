@@ -67,7 +67,7 @@ import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { producePart, producePath } from './parts/produce.ts';
 import { producerBudgetPart } from './parts/producer-budget.ts';
 import { repairsPart } from './parts/repairs.ts';
-import { type ScrubPart, scrubPart } from './parts/scrub.ts';
+import { scrubPart } from './parts/scrub.ts';
 import { straysPart } from './parts/strays.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 import { undeletePart } from './parts/undelete.ts';
@@ -122,7 +122,6 @@ export class Broker {
   readonly partitionVerifier: PartitionsPart['partitionVerifier'];
   readonly tiered: TieredStorage | undefined;
   readonly bucketStatus: () => BucketStatus;
-  readonly scrubStatus: ScrubPart['scrubStatus'];
   readonly changes: ChangesPart['changes'];
   readonly groups: GroupsPart['groups'];
   readonly control: GroupsPart['control'];
@@ -163,7 +162,7 @@ export class Broker {
       backgroundPart(context, partitions, protection.retention, this.#parts),
     );
     const repairs = this.#add(repairsPart(context, partitions, housekeeping));
-    this.scrubStatus = this.#add(scrubPart(context, partitions, repairs)).scrubStatus;
+    this.#add(scrubPart(context, partitions, repairs));
     const { sessions, readPath } = this.#add(dataPart(context, partitions, housekeeping));
     const shareGroups = this.#add(shareGroupsPart(context, partitions, { groups, shareState, readPath }));
     this.#add(groupsAheadPart(context, partitions, protection, shareGroups));

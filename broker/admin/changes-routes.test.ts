@@ -24,7 +24,6 @@ const viewOf = (changes: BrokerView['changes']): BrokerView => ({
   liveness: () => [],
   settingsProblems: () => [],
   bucket: () => undefined,
-  scrub: async () => undefined,
   validationFindings: () => undefined,
   overview: () => Promise.resolve(undefined),
   safety: () => Promise.resolve(undefined),

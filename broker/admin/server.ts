@@ -26,7 +26,6 @@ import { guard, type SecureConnections } from './guard.ts';
 import { registerOverviewRoute } from './overview-route.ts';
 import { registerRoutes } from './routes.ts';
 import { registerSafetyRoutes } from './safety-routes.ts';
-import { registerScrubRoute } from './scrub-route.ts';
 import { registerSettingsRoutes } from './settings-routes.ts';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 
@@ -148,7 +147,6 @@ export async function buildAdmin(
     registerSafetyRoutes(scope, view);
     registerSettingsRoutes(scope, view);
     registerOverviewRoute(scope, view);
-    registerScrubRoute(scope, view);
     registerAbsenceRoutes(scope, view);
     for (const register of featureRoutes) register(scope, view);
     scope.get('/openapi.json', { schema: { hide: true } }, () => app.swagger());

@@ -25,7 +25,7 @@ export function repairsPart(
   const { brokerId, metadata, cluster, config, ports, storage } = context;
   const { store } = replicas;
   const tasks = context.tasks.child('repairs');
-  const statistics = { repairedRanges: 0, repairedBytes: 0 };
+  const statistics = { repairedRanges: 0 };
   const calls = new BrokerCalls({ brokerId, metadata, peers: cluster.peers?.('repairs') });
   const checkpoint = (): Promise<void> => housekeeping.checkpoint();
   const bytesPerSecond = (): number => config().logCleanerIoMaxBytesPerSecond;

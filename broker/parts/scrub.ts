@@ -1,7 +1,10 @@
 // Looks for damage on the disk: the scrubber, and the checks that a person or another broker asks for. It reports checks and repairs.
 
-import type { ScrubStatus } from '../../common/admin-api/scrub-status.ts';
 import type { Loop } from '../../common/flow/tasks.ts';
+import {
+  type DescribeScrubResponse,
+  describeScrubResponse,
+} from '../../common/protocol/generated/describe-scrub.ts';
 import { onDemand } from '../host/on-demand.ts';
 import { storageMetrics } from '../observe/tables/broker-metrics.ts';
 import { describeScrubRoute } from '../server/api/logs/describe-scrub.ts';
@@ -11,10 +14,6 @@ import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
 import type { RepairsPart } from './repairs.ts';
 
-export interface ScrubPart extends Part {
-  readonly scrubStatus: () => Promise<ScrubStatus>;
-}
-
 /** After a start, the disk is busy with catching up. */
 const startDelayMs = 600_000;
 const namedPartitionsMax = 100;
@@ -23,7 +22,7 @@ export function scrubPart(
   context: BrokerContext,
   { readBack, lastCopies }: PartitionsPart,
   repairs: RepairsPart,
-): ScrubPart {
+): Part {
   const { config } = context;
   const { store } = context.storage;
   const tasks = context.tasks.child('scrubber');
@@ -38,18 +37,18 @@ export function scrubPart(
     return delayMs();
   };
   let loop: Loop | undefined;
-  const scrubStatus = async (): Promise<ScrubStatus> => ({
-    oldestCheckAgeMs: (await scrubber.load()).oldestCheckAgeMs ?? null,
-    ...repairs.statistics,
-    quarantinedPartitions: [...store.partitions()]
-      .filter(({ log }) => log.quarantined.size > 0)
-      .slice(0, namedPartitionsMax)
-      .map(({ log }) => log.name),
-    leavingLogs: lastCopies.count,
-  });
+  const describe = async (): Promise<DescribeScrubResponse> =>
+    describeScrubResponse({
+      oldestCheckAgeMs: (await scrubber.load()).oldestCheckAgeMs ?? -1,
+      repairedRanges: repairs.statistics.repairedRanges,
+      quarantinedPartitions: [...store.partitions()]
+        .filter(({ log }) => log.quarantined.size > 0)
+        .slice(0, namedPartitionsMax)
+        .map(({ log }) => log.name),
+      leavingLogs: lastCopies.count,
+    });
   return {
-    scrubStatus,
-    routes: [verifyReplicaRoute(readBack), describeScrubRoute(scrubStatus)],
+    routes: [verifyReplicaRoute(readBack), describeScrubRoute(describe)],
     onListening() {
       loop = tasks.repeat(delayMs(), () => scrubber.load().then((loaded) => loaded.step(), onFailedImport));
     },
@@ -63,7 +62,6 @@ export function scrubPart(
       });
       registry.observe(storageMetrics.scrubbedBytes, () => [[[], scrubber.loaded?.verifiedBytes ?? 0]]);
       registry.observe(storageMetrics.repairedRanges, () => [[[], repairs.statistics.repairedRanges]]);
-      registry.observe(storageMetrics.repairedBytes, () => [[[], repairs.statistics.repairedBytes]]);
     },
     stop: () => scrubber.stop(),
   };

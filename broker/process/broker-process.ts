@@ -187,7 +187,6 @@ export class BrokerProcess {
       },
       overview: () => this.#overview(),
       safety: () => this.#safety(),
-      scrub: async () => this.#broker?.scrubStatus(),
       bucket: () => this.#broker?.bucketStatus(),
       validationFindings: () => this.#broker?.validationFindings(),
       metricsText: () => prometheusText(this.#metrics),

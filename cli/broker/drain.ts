@@ -5,6 +5,7 @@ import {
   setDraining,
   type StuckTopic,
   untilDrained,
+  untilReadBack,
 } from '../../client/admin/broker-drain.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { KafkaClientError } from '../../client/errors.ts';
@@ -43,7 +44,14 @@ export async function drainCommand(
       printMessage(`the drain waits. ${waitText(wait)}`);
     }
   };
-  const { stuck, others } = await untilDrained(cluster, id, onProgress)
+  const drain = async (): Promise<BrokerContent> => {
+    const content = await untilDrained(cluster, id, onProgress);
+    await untilReadBack(cluster, id, (logs) =>
+      progress.update(() => `${countText(logs)} moved replicas are read back from their new disks`),
+    );
+    return content;
+  };
+  const { stuck, others } = await drain()
     .catch((error: unknown) => {
       throw error instanceof KafkaClientError ? failure(id, `${explain(error)}`) : error;
     })

@@ -93,16 +93,13 @@ function scrubText({ scrubs = [] }: ClusterStatus): string[] {
   const hasNews = scrubs.some(
     (one) => one.oldestCheckAgeMs !== null || one.repairedRanges + one.leavingLogs > 0,
   );
-  const rows = scrubs.map(
-    ({ broker, oldestCheckAgeMs: ageMs, repairedRanges, repairedBytes, leavingLogs }) => [
-      broker,
-      ageMs === null ? '-' : `${durationText(ageMs)} ago`,
-      repairedRanges,
-      repairedBytes,
-      leavingLogs,
-    ],
-  );
-  const header = ['BROKER', 'OLDEST-CHECK', 'REPAIRED-RANGES', 'REPAIRED-BYTES', 'LEAVING-LOGS'];
+  const rows = scrubs.map(({ broker, oldestCheckAgeMs: ageMs, repairedRanges, leavingLogs }) => [
+    broker,
+    ageMs === null ? '-' : `${durationText(ageMs)} ago`,
+    repairedRanges,
+    leavingLogs,
+  ]);
+  const header = ['BROKER', 'OLDEST-CHECK', 'REPAIRED-RANGES', 'LEAVING-LOGS'];
   return hasNews ? [`Checks of stored records:\n${table(header, rows)}`] : [];
 }
 

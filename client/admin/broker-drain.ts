@@ -16,6 +16,7 @@ import { ApiError } from '../errors.ts';
 import { describeCluster } from './cluster-description.ts';
 import { alterConfigs } from './configs.ts';
 import { deletedTopicsOn } from './deleted-topics.ts';
+import { scrubStatuses } from './repair/scrub-statuses.ts';
 
 const drainConfig = 'broker.drain';
 const pauseMs = 1_000;
@@ -66,6 +67,22 @@ export async function untilDrained(
     // A move that begins between two requests can look like a stuck topic, but only once.
     if (content.movable === 0 && (hasEnded || content.stuck.length === 0)) return content;
     hasEnded = content.movable === 0;
+    await sleep(cluster.ports.timers, pauseMs);
+  }
+}
+
+/** Resolves when no log of the drained broker waits for the read-back of its new replica. A broker that never answers counts as empty. */
+export async function untilReadBack(
+  cluster: Cluster,
+  id: number,
+  onProgress: (leavingLogs: number) => void,
+): Promise<void> {
+  let leavingLogs = 0;
+  for (;;) {
+    const [status] = await scrubStatuses(cluster, [id]);
+    leavingLogs = status?.leavingLogs ?? leavingLogs;
+    if (leavingLogs === 0) return;
+    onProgress(leavingLogs);
     await sleep(cluster.ports.timers, pauseMs);
   }
 }

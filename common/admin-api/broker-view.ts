@@ -7,7 +7,6 @@ import type { ClusterOverview } from './cluster-overview.ts';
 import type { GroupControl } from './group-control.ts';
 import type { GroupStatusView } from './group-status.ts';
 import type { SafetyView } from './safety-view.ts';
-import type { ScrubStatus } from './scrub-status.ts';
 import type { ValidationFinding } from './validation-report.ts';
 
 /**
@@ -36,10 +35,9 @@ export interface BrokerView {
   readonly groups: GroupStatusView | undefined;
   readonly control: GroupControl | undefined;
   readonly absences: AbsenceControl | undefined;
-  /** Resolves with undefined while the broker starts, as `safety` and `scrub` do. */
+  /** Resolves with undefined while the broker starts, as `safety` does. */
   overview(): Promise<ClusterOverview | undefined>;
   safety(): Promise<SafetyView | undefined>;
-  scrub(): Promise<ScrubStatus | undefined>;
   /** Undefined while the broker starts. */
   bucket(): BucketStatus | undefined;
   /** Undefined while the broker starts. */

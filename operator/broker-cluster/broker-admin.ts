@@ -74,7 +74,7 @@ export interface BrokerDisk {
   /** Size of the kept records, without routine ones. */
   readonly keptBytes: number;
   /** The logs of moved partitions that wait until their new replica is read back. */
-  readonly leavingLogs?: number;
+  readonly leavingLogs: number;
 }
 
 /** The file system of a broker's volume. */

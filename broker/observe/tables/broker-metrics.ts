@@ -274,7 +274,6 @@ export const storageMetrics: Readonly<
     | 'oldestCheck'
     | 'scrubbedBytes'
     | 'repairedRanges'
-    | 'repairedBytes'
     | 'damaged'
     | 'strays'
     | 'openFiles'
@@ -348,7 +347,6 @@ export const storageMetrics: Readonly<
     'Bytes of intact batches that the scrubber has read.',
   ),
   repairedRanges: counter('caudal_repaired_ranges_total', 'Damaged ranges of logs that were repaired.'),
-  repairedBytes: counter('caudal_repaired_bytes_total', 'Bytes of these ranges.'),
   openFiles: gauge('caudal_log_open_files', 'Open log files.'),
   diskReads: counter('caudal_disk_read_bytes_total', 'Bytes read from segment files.'),
   sentBytes: counter(

@@ -72,11 +72,11 @@ export const deleteRecords: Guard<DeleteRecordsRequest, DeleteRecordsResponse> =
   },
 );
 
-/** It costs what a read of the topic costs. Only a broker may ask for a deleted topic. */
+/** No quota limits the reads of the disk, so Read is not enough. Only a broker may ask for a deleted topic. */
 export const verifyReplica: Guard<VerifyReplicaRequest, VerifyReplicaResponse> = whole(
   ({ topicId }, call) => {
     if (call.allows('ClusterAction', 'Cluster')) return undefined;
     const name = call.topics.visibleById.get(topicId)?.name;
-    return name === undefined ? errorCode.UNKNOWN_TOPIC_ID : denial(call, 'Read', 'Topic', name);
+    return name === undefined ? errorCode.UNKNOWN_TOPIC_ID : denial(call, 'Alter', 'Topic', name);
   },
 );

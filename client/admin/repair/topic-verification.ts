@@ -94,7 +94,7 @@ function stateOf({ damage, problem }: ReplicaCheck): ReplicaCheck['state'] {
   return damage.length > 0 ? 'repaired' : 'intact';
 }
 
-/** Rejects with ApiError if the client may not read the topic. */
+/** Rejects with ApiError if the client may not alter the topic. */
 export async function verifyTopic(
   cluster: Cluster,
   topic: TopicDescription,

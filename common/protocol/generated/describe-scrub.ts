@@ -41,7 +41,6 @@ export interface DescribeScrubResponse {
   oldestCheckAgeMs: number;
   /** Since the start of the broker. */
   repairedRanges: number;
-  repairedBytes: number;
   /** The first 100, as TOPIC-PARTITION. */
   quarantinedPartitions: string[];
   /** Logs of moved partitions that wait until the replica that stays is read back. */
@@ -50,14 +49,13 @@ export interface DescribeScrubResponse {
 }
 
 export function describeScrubResponse(fields: Partial<DescribeScrubResponse> = {}): DescribeScrubResponse {
-  return { errorCode: 0, oldestCheckAgeMs: -1, repairedRanges: 0, repairedBytes: 0, quarantinedPartitions: [], leavingLogs: 0, ...fields };
+  return { errorCode: 0, oldestCheckAgeMs: -1, repairedRanges: 0, quarantinedPartitions: [], leavingLogs: 0, ...fields };
 }
 
 export function readDescribeScrubResponse(reader: Reader, _version: number): DescribeScrubResponse {
   const errorCode: number = reader.int16();
   const oldestCheckAgeMs: number = reader.int64();
   const repairedRanges: number = reader.int64();
-  const repairedBytes: number = reader.int64();
   let quarantinedPartitions: string[] = [];
   {
     const count = reader.compactArrayLength();
@@ -73,7 +71,7 @@ export function readDescribeScrubResponse(reader: Reader, _version: number): Des
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeScrubResponse = { errorCode, oldestCheckAgeMs, repairedRanges, repairedBytes, quarantinedPartitions, leavingLogs };
+  const value: DescribeScrubResponse = { errorCode, oldestCheckAgeMs, repairedRanges, quarantinedPartitions, leavingLogs };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -82,7 +80,6 @@ export function writeDescribeScrubResponse(writer: Writer, value: DescribeScrubR
   writer.int16(value.errorCode);
   writer.int64(value.oldestCheckAgeMs);
   writer.int64(value.repairedRanges);
-  writer.int64(value.repairedBytes);
   {
     const items = value.quarantinedPartitions;
     writer.compactArrayLength(items.length);

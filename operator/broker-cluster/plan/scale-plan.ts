@@ -14,7 +14,7 @@ import type { BrokerDisk } from '../broker-admin.ts';
 import { type ClusterFacts, hasAnnotation, type Member, serves } from '../facts.ts';
 import * as names from '../objects/names.ts';
 import { lackOfSpace } from '../removal/lack-of-space.ts';
-import { hasLeavingLogs, type Objection, objectionTo } from '../removal/removal-check.ts';
+import { type Objection, objectionTo } from '../removal/removal-check.ts';
 import type { Step } from './steps.ts';
 
 export interface ScalePlan {
@@ -37,13 +37,16 @@ export function diskTotal(
   return sizes.length < members.length ? undefined : sizes.reduce((sum, bytes) => sum + bytes, 0);
 }
 
-/** This value of the mark of a leaving broker remembers its kept records while it does not answer. */
+/** This value of the mark of a leaving broker remembers its kept records and leaving logs while it does not answer. */
 const keepingMark = 'kept-records';
 
-function keepsRecords(id: number, { brokers, statefulSets: sets }: ClusterFacts): boolean {
-  const disk = brokers.find((broker) => broker.id === id)?.disk;
-  if (disk !== undefined) return disk.keptBytes > 0;
-  return sets.get(id)?.metadata.annotations?.[names.leavingAnnotation] === keepingMark;
+const diskOf = (id: number, { brokers }: ClusterFacts): BrokerDisk | undefined =>
+  brokers.find((broker) => broker.id === id)?.disk;
+
+function keepsRecords(id: number, facts: ClusterFacts): boolean {
+  const disk = diskOf(id, facts);
+  if (disk !== undefined) return disk.keptBytes > 0 || disk.leavingLogs > 0;
+  return facts.statefulSets.get(id)?.metadata.annotations?.[names.leavingAnnotation] === keepingMark;
 }
 
 /** Leads a broker to the next step of leaving. */
@@ -133,10 +136,10 @@ export function scalePlan(cluster: BrokerCluster, facts: ClusterFacts): ScalePla
       const { id } = member;
       if (waiting.has(member)) return `Broker ${id} leaves when all that stay serve.`;
       const replicas = overview?.brokers.find((each) => each.id === id)?.replicas ?? 0;
+      if (replicas === 0 && (diskOf(id, facts)?.leavingLogs ?? 0) > 0)
+        return `Broker ${id} waits until its moved partitions are read back; see caudal cluster status.`;
       if (replicas === 0 && keepsRecords(id, facts))
         return `Broker ${id} has kept records, and leaves at their deadline; see caudal kept list.`;
-      if (replicas === 0 && hasLeavingLogs(id, facts))
-        return `Broker ${id} waits until its moved partitions are read back; see caudal cluster status.`;
       return `Broker ${id} moves its replicas to the others: ${replicas} are left.`;
     }),
     ...removed.map(({ id }) => `Broker ${id} stops.`),

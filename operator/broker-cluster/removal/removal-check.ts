@@ -59,11 +59,7 @@ function drainObjection(
   );
 }
 
-export const hasLeavingLogs = (id: number, { brokers }: ClusterFacts): boolean =>
-  (brokers.find((each) => each.id === id)?.disk?.leavingLogs ?? 0) > 0;
-
-function brokerObjection(id: number, facts: ClusterFacts): Objection | undefined {
-  const { members, overview } = facts;
+function brokerObjection(id: number, { members, overview }: ClusterFacts): Objection | undefined {
   if (overview === undefined) return noAnswer;
   const broker = overview.brokers.find((each) => each.id === id);
   if (broker === undefined) {
@@ -73,7 +69,6 @@ function brokerObjection(id: number, facts: ClusterFacts): Objection | undefined
     return stranger && { cause: `its volume may be that of broker ${stranger.id}` };
   }
   if (!broker.draining || broker.replicas > 0) return { cause: 'it is not drained' };
-  if (hasLeavingLogs(id, facts)) return { cause: 'the new replicas of its partitions are not read back yet' };
   return broker.voter ? { cause: 'it votes in the metadata quorum' } : undefined;
 }
 

@@ -1,11 +1,10 @@
-// `caudal topic verify`, the status and the admin API on real brokers whose files get flipped bits.
+// `caudal topic verify`, the status and the metrics on real brokers whose files get flipped bits.
 
 import assert from 'node:assert/strict';
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import type { ScrubStatus } from '../../../common/admin-api/scrub-status.ts';
 import type { CaudalPeer } from '../../support/caudal.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { caudalFor, succeeds } from '../../support/package/caudal-command.ts';
@@ -40,8 +39,6 @@ test('a check repairs what another replica has, and reports the rest', async (co
   assert.match(text, /\nIntact replicas: 3 of 3\./);
   for (const broker of brokers) assert.deepEqual(readFileSync(segmentOf(broker)), intact);
   const { admin } = brokers[0]!;
-  const status = (await (await fetch(`http://${admin}/v1/scrub`)).json()) as ScrubStatus;
-  assert.partialDeepStrictEqual(status, { oldestCheckAgeMs: null, repairedRanges: 1 });
   assert.match(await (await fetch(`http://${admin}/metrics`)).text(), /^caudal_repaired_ranges_total 1$/m);
 
   for (const broker of brokers) damage(broker, 'second');

@@ -8,7 +8,9 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { keptFolderName } from '../../../broker/log/kept/entry-files.ts';
+import { scrubProgressName } from '../../../broker/log/scrub/scrub-progress.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
+import { alterConfigs } from '../../../client/admin/configs.ts';
 import { electWithLoss } from '../../../client/admin/unclean-election.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { type KeptListing, listKept, placeOf } from '../../../client/kept/kept-list.ts';
@@ -22,7 +24,7 @@ import { patienceMs } from '../../support/patience.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
 import { callRegistry } from '../../support/registry-call.ts';
 import { avroRecord } from '../../support/schema-files.ts';
-import { untilPasses } from '../../support/until.ts';
+import { until, untilPasses } from '../../support/until.ts';
 import { mustHold } from '../../support/violation.ts';
 import { record } from '../../support/wire/batch.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
@@ -135,6 +137,17 @@ async function writePayments(
   return begin('open');
 }
 
+/** Lets each scrubber write its file. The setting is then removed, as the steps of a rollback say. */
+async function scrub({ cluster, client }: ClusterSite): Promise<void> {
+  const period = 'caudal.scrub.period.ms';
+  const allBrokers = { type: 'broker', name: '' } as const;
+  await alterConfigs(client, allBrokers, { set: new Map([[period, '1000']]), remove: [] });
+  await until('each scrubber has saved its progress', () =>
+    cluster.brokers.values().every(({ dataFolder }) => existsSync(join(dataFolder, scrubProgressName))),
+  );
+  await alterConfigs(client, allBrokers, { set: new Map(), remove: [period] });
+}
+
 const title = `a cluster of today's code that has kept nothing rolls back to ${release.name}, which serves everything`;
 test(title, { skip }, async (context) => {
   const old = await buildOf(release.commit);
@@ -142,7 +155,7 @@ test(title, { skip }, async (context) => {
   const { cluster, client } = site;
   const data = new SampleData(client, foreignClient(cluster.broker(1).bootstrap), 3);
   await data.writeAll().finally(() => data.close());
-  const endOpen = await writePayments(site, data);
+  const [endOpen] = await Promise.all([writePayments(site, data), scrub(site)]);
   assert.deepEqual([await register(site, 'Order'), await register(site, 'Bill')], [1, 2]);
   await printed(site, 'restore point');
   const before = await contentsIn(site);
@@ -150,8 +163,10 @@ test(title, { skip }, async (context) => {
 
   await rollTo(site, old);
   await mustHold(title, async () => {
-    for (const { dataFolder } of cluster.brokers.values())
+    for (const { dataFolder } of cluster.brokers.values()) {
       assert.equal(existsSync(join(dataFolder, keptFolderName)), false);
+      assert.equal(existsSync(join(dataFolder, scrubProgressName)), true);
+    }
     assert.deepEqual(await contentsIn(site), before);
     data.assertIn(before);
     await endOpen('commit');

@@ -375,15 +375,15 @@ test('a deleted topic is listed, undeleted and purged only with the rights on it
     );
   }));
 
-test('a replica is verified with Read on its topic, and the scrubber is described with Describe on the cluster', () =>
-  play([forEve('Topic', 'salaries', 'Describe')], async (fixture) => {
+test('a replica is verified with Alter on its topic, and the scrubber is described with Describe on the cluster', () =>
+  play([forEve('Topic', 'salaries', 'Read')], async (fixture) => {
     const request = { topicId: fixture.idOf('salaries'), partition: 0, startOffset: 0, endOffset: 9 };
     const verify = async (): Promise<unknown[]> => {
       const answer = await fixture.eve(verifyReplicaApi, 0, request);
       return [errorsIn(answer), answer.nextOffset];
     };
     assert.deepEqual(await verify(), [denied, 0]);
-    await createAcls(fixture.admin.cluster, [forEve('Topic', 'salaries', 'Read')]);
+    await createAcls(fixture.admin.cluster, [forEve('Topic', 'salaries', 'Alter')]);
     assert.deepEqual(await verify(), [[], 1]);
     await deleteTopics(fixture.admin.cluster, ['salaries']);
     assert.deepEqual(await verify(), [['UNKNOWN_TOPIC_ID'], 0]);

@@ -141,7 +141,7 @@ test('volumes grow during a repair', async () => {
   assert.equal(fixture.condition('StorageMatches'), 'True AsAsked');
 });
 
-test('a drained broker stays until the new replicas of its partitions are read back', async () => {
+test('a drained broker stays until the new replicas of its partitions are read back, also if it does not tell them', async (context) => {
   const fixture = await started({ replicas: 4 });
   const volume = fixture.brokers.volumes.get('a/data-orders-4-0')!;
   const staysAfterPasses = async (): Promise<boolean> => {
@@ -155,6 +155,9 @@ test('a drained broker stays until the new replicas of its partitions are read b
   fixture.edit(() => ({ replicas: 3 }));
   assert.equal(await staysAfterPasses(), true);
   assert.match(fixture.message('Reconciling'), /Broker 4 waits until its moved partitions are read back/);
+  const disk = context.mock.method(fixture.brokers, 'disk', async () => undefined);
+  assert.equal(await staysAfterPasses(), true);
+  disk.mock.restore();
   volume.leavingLogs = 0;
   assert.equal(await staysAfterPasses(), false);
 });

@@ -3,6 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { reassign } from '../../../client/admin/balance/reassignment.ts';
+import { drainCommand } from '../../../cli/broker/drain.ts';
+import { electWithLoss } from '../../../client/admin/unclean-election.ts';
+import { listKept } from '../../../client/kept/kept-list.ts';
+import { outputOf } from '../cli/command-output.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { countReads, play, type ScrubCluster, smallSegments } from './scrub-cluster.ts';
 
@@ -61,7 +65,7 @@ for (const id of [1, 2])
   story(`broker ${id} loses power before the read-back has ended`, [1, 2], async (cluster) => {
     await cluster.damage(2, 45);
     await moveSlowly(cluster);
-    assert.equal((await cluster.broker(1).scrubStatus()).leavingLogs, 1);
+    assert.equal((await cluster.scrubStatus(1)).leavingLogs, 1);
     cluster.cutPower(id);
     cluster.machine(2).diskSlowness = 1;
     await cluster.world.sleep(20_000);
@@ -83,6 +87,30 @@ story('the old copy is set aside if the new one stays away for an hour', [1, 2],
   assert.deepEqual(cluster.folders(1), ['orders-0 stray']);
 });
 
+story('the old copy is kept if the new one loses its disk before the read-back', [1, 2], async (cluster) => {
+  await moveSlowly(cluster);
+  cluster.erase(2);
+  cluster.machine(2).diskSlowness = 1;
+  await cluster.until(() => cluster.isFenced(2));
+  await cluster.start([2]);
+  await cluster.world.sleep(5_000);
+  await electWithLoss(cluster.client.cluster, orders, { partition: 0, acceptLoss: true });
+  await cluster.until(() => !hasLog(cluster, 1));
+  const { entries } = await listKept(cluster.client.cluster);
+  assert.partialDeepStrictEqual(entries, [{ topic: orders, reason: 'unchecked-replica' }]);
+});
+
+story('a drain ends only when the broker has no copy that is still needed', [1], async (cluster) => {
+  const slowRead = async (): Promise<void> => {
+    await cluster.until(() => cluster.partition().replicas.every((id) => id !== 1));
+    cluster.machine(cluster.partition().leader).diskSlowness = 1_000;
+  };
+  const drain = outputOf(() => drainCommand(cluster.client.cluster, 1, { output: 'text' }));
+  const [text] = await Promise.all([drain, slowRead()]);
+  assert.equal(text, 'Broker 1 is empty.\n');
+  assert.equal(hasLog(cluster, 1), false);
+});
+
 story('a partition returns while its old log waits', [1, 2], async (cluster) => {
   await cluster.damage(2, 45);
   await moveSlowly(cluster);
@@ -97,7 +125,7 @@ story('the deletion of the topic reaches a waiting log', [1, 2], async (cluster)
   await cluster.raw.deleteTopic(orders);
   await cluster.until(() => cluster.broker(1).storage.store.partitions().toArray().length === 0);
   await cluster.world.sleep(2_000);
-  assert.equal((await cluster.broker(1).scrubStatus()).leavingLogs, 0);
+  assert.equal((await cluster.scrubStatus(1)).leavingLogs, 0);
 });
 
 test('with two other replicas in sync, a move reads nothing back', (context) =>

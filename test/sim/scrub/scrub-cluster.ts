@@ -1,6 +1,7 @@
 /** A scripted cluster with records of a known size, and damage that only a device has. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { type BrokerScrubStatus, scrubStatuses } from '../../../client/admin/repair/scrub-statuses.ts';
 import { batchBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { record } from '../../support/wire/batch.ts';
@@ -70,11 +71,17 @@ export class ScrubCluster extends ScriptedCluster {
     return Buffer.concat(parts);
   }
 
+  async scrubStatus(id: number): Promise<BrokerScrubStatus> {
+    const { cluster } = this.client;
+    const [status] = await scrubStatuses(cluster, [id]);
+    assert.ok(status !== undefined, `broker ${id} does not answer`);
+    return status;
+  }
+
   /** Resolves after a round that begins from now on, and counts. */
   async untilChecked(id: number): Promise<void> {
     const beganAt = this.nowMs;
-    const ageMs = async (): Promise<number> =>
-      (await this.broker(id).scrubStatus()).oldestCheckAgeMs ?? Infinity;
+    const ageMs = async (): Promise<number> => (await this.scrubStatus(id)).oldestCheckAgeMs ?? Infinity;
     while ((await ageMs()) > this.nowMs - beganAt) await this.world.sleep(500);
   }
 }

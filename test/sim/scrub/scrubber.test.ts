@@ -27,10 +27,10 @@ for (const [field, at] of Object.entries(places))
     play([shortPeriod], async (cluster) => {
       await startWithRecords(cluster);
       for (const offset of [0, 5, 39, 49]) await cluster.damage(1, offset, { at, evicts: false });
-      const { repairedRanges } = await cluster.broker(1).scrubStatus();
+      const { repairedRanges } = await cluster.scrubStatus(1);
       assert.equal(repairedRanges, 0);
       await cluster.untilChecked(1);
-      assert.equal((await cluster.broker(1).scrubStatus()).repairedRanges, 4);
+      assert.equal((await cluster.scrubStatus(1)).repairedRanges, 4);
       cluster.cutPower(1);
       await cluster.startAlone();
       assert.deepEqual(await cluster.client.read(orders), cluster.written);
@@ -42,14 +42,14 @@ test('a round with damage does not count, also after a restart, until the damage
     await cluster.damage(1, 25);
     const expected = { oldestCheckAgeMs: null, quarantinedPartitions: ['orders-0'] };
     await cluster.world.sleep(startDelayMs + 100_000);
-    assert.partialDeepStrictEqual(await cluster.broker(1).scrubStatus(), expected);
+    assert.partialDeepStrictEqual(await cluster.scrubStatus(1), expected);
     await cluster.stop(1);
     await cluster.startAlone();
     await cluster.world.sleep(startDelayMs + 100_000);
-    assert.partialDeepStrictEqual(await cluster.broker(1).scrubStatus(), expected);
+    assert.partialDeepStrictEqual(await cluster.scrubStatus(1), expected);
     await cluster.raw.deleteRecords(orders, 26);
     await cluster.world.sleep(100_000);
-    const { oldestCheckAgeMs, quarantinedPartitions } = await cluster.broker(1).scrubStatus();
+    const { oldestCheckAgeMs, quarantinedPartitions } = await cluster.scrubStatus(1);
     assert.deepEqual(quarantinedPartitions, []);
     assert.ok(oldestCheckAgeMs! > startDelayMs && oldestCheckAgeMs! < 2 * startDelayMs);
   }));
@@ -87,7 +87,7 @@ for (const file of ['kept', 'lost', 'damaged'] as const)
       await cluster.startAlone();
       reads.bytes = 0;
       await cluster.world.sleep(startDelayMs + 100_000);
-      assert.notEqual((await cluster.broker(1).scrubStatus()).oldestCheckAgeMs, null);
+      assert.notEqual((await cluster.scrubStatus(1)).oldestCheckAgeMs, null);
       assert.ok(file === 'kept' ? reads.bytes < size / 2 : reads.bytes >= size, `${reads.bytes} of ${size}`);
     }));
 

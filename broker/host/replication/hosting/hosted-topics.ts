@@ -15,6 +15,7 @@ import type { MetadataDelta } from '../../../core/metadata/delta.ts';
 import { hasLaterEpoch } from '../../../core/metadata/feature-records/restore-state.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { storedTopics, type TopicImage } from '../../../core/metadata/topics.ts';
+import type { RemovalReason } from '../../../core/removal/reasons.ts';
 import { replicaLimits } from '../../../limits.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
 import type { PartitionsOfTopic } from '../../membership/broker-membership.ts';
@@ -253,8 +254,9 @@ export class HostedTopics {
   #leave(topic: HostedTopic, index: number, replica: Replica, mayBeLast = false): void {
     assert(replica.partition === index, 'a replica stands at the index of its partition');
     const { rules } = this.#options;
-    const reason = mayBeLast ? 'unchecked-replica' : leavingLogReason(replica, topic.image, rules());
-    this.#leaving.dropReplica(replica, reason, () => this.#onLeft(topic, index));
+    const reasonNow = (): RemovalReason =>
+      mayBeLast ? 'unchecked-replica' : leavingLogReason(replica, topic.image, rules());
+    this.#leaving.dropReplica(replica, reasonNow, () => this.#onLeft(topic, index));
   }
 
   /** The partition may have returned, or was never meant to leave. */

@@ -47,13 +47,14 @@ export class LeavingLogs {
     };
   }
 
-  dropReplica(replica: Replica, reason: RemovalReason, onLeft: () => void): void {
+  /** The reason may change while the log waits: after a loss, it may have the last copy of records. */
+  dropReplica(replica: Replica, reasonNow: () => RemovalReason, onLeft: () => void): void {
     const { stored } = replica;
     const onDropped = this.#begin(stored.log, onLeft);
     this.#roles.end(replica);
     const { store, lastCopies } = this.#options;
-    const drop = (keepsFolder: boolean): void => store.drop(stored, reason, onDropped, keepsFolder);
-    const waiting = reason === 'other-replica' ? lastCopies?.untilReplaced(stored.log) : undefined;
+    const drop = (keepsFolder: boolean): void => store.drop(stored, reasonNow(), onDropped, keepsFolder);
+    const waiting = reasonNow() === 'other-replica' ? lastCopies?.untilReplaced(stored.log) : undefined;
     if (waiting === undefined) return this.#work.run(() => drop(false), stored.log.segments.length);
     store.leaving.add(stored);
     void waiting.then((verdict) =>

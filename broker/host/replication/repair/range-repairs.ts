@@ -24,7 +24,6 @@ import { readReplica, replicaSources, type SourceOptions } from './replica-reads
 
 export interface RepairStatistics {
   repairedRanges: number;
-  repairedBytes: number;
 }
 
 export interface RangeRepairsOptions extends SourceOptions {
@@ -120,7 +119,6 @@ export class RangeRepairs {
     const pacer = new Pacer({ clock, budget, pause: (ms) => tasks.sleep(ms), bytesPerSecond, isAborted });
     const onRepaired = ({ start, end, reason }: DamagedRange): void => {
       statistics.repairedRanges++;
-      statistics.repairedBytes += end.position - start.position;
       const offsets = { firstOffset: start.offset, lastOffset: end.offset - 1 };
       logger.warn('damaged records are repaired', { log: stored.log.name, ...offsets, reason });
     };
