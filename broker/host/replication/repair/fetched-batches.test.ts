@@ -12,9 +12,9 @@ test('an empty batch in the answer to a consumer replaces no records', async () 
   const stored = new Uint8Array(batchOf([record('first')]));
   const records = Buffer.concat([stored, gapBatch(1, 2, 0)]);
   const response = { responses: [{ partitions: [{ errorCode: errorCode.NONE, records }] }] };
-  const calls = { askOther: async () => response } as unknown as BrokerCalls;
+  const ask = (async () => response) as unknown as BrokerCalls['askOther'];
   const topic = { name: 'orders', config: { cleanupPolicy: ['delete'] } };
   const replica = { brokerId: 2, topic, partition: 0 } as unknown as FetchedReplica;
-  const answer = await fetchBatches(calls, replica, { startOffset: 0, endOffset: 2, dropsAborted: false });
+  const answer = await fetchBatches(ask, replica, { startOffset: 0, endOffset: 2, dropsAborted: false });
   assert.deepEqual(answer?.batches, [stored]);
 });
