@@ -21,7 +21,7 @@ import { CorruptLogError } from '../corrupt-log.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { areIntact, isFollowedByHeader, type ScanOptions, trustedLengthMax } from '../segment/batch-scan.ts';
-import { reportWrongEpochs } from '../segment/epoch-checks.ts';
+import { correctEpochs } from '../segment/epoch-checks.ts';
 import type { IndexEntry } from '../segment/index-file.ts';
 import { hasOffsetProof, provenEnd } from '../segment/proof-checks.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -264,7 +264,7 @@ async function readSegment(
       if (end > span.start) {
         keep = true;
         const parts = [chunk.bytes.subarray(span.start, end)];
-        reportWrongEpochs(log, segment, parts[0]!, position + span.start);
+        correctEpochs(log, segment, parts[0]!, position + span.start);
         const place = { segment, position: position + end, truncations };
         return { parts, bytes: end - span.start, chunks: [chunk], end: place };
       }
@@ -342,7 +342,7 @@ export async function readWholeBatches(
     if (!log.closed && hasOffsetProof(segment))
       end = (await provenEnd(segment, position, position + end, { bytes, position })) - position;
     if (end === 0) return undefined;
-    reportWrongEpochs(log, segment, bytes.subarray(0, end), position);
+    correctEpochs(log, segment, bytes.subarray(0, end), position);
     keep = true;
     return { chunk, end, nextOffset: nextOffsetOf([chunk.bytes.subarray(0, end)]) };
   } finally {

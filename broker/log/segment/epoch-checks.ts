@@ -1,11 +1,13 @@
 // Compares the leader epoch of stored batches with the epochs of their log. No checksum covers that field.
 
-import type { Offset } from '../../../common/base/brand.ts';
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import {
+  batchBaseOffset,
   batchBytes,
   batchLastOffset,
   batchLeaderEpoch,
   batchRecordsCount,
+  placeBatch,
 } from '../../../common/protocol/record-batch.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -22,18 +24,26 @@ export function hasEpochOf(log: PartitionLog, bytes: Uint8Array, start: number):
 }
 
 /**
- * `batches` are those at `position`. The read goes on, because their records are intact. A follower rejects such a batch, and asks
- * again until it is repaired.
+ * `batches` are those at `position`. Each one with a wrong leader epoch is quarantined, and gets the log's epoch in this buffer. So the
+ * read can go on, and no consumer or follower takes the wrong one.
  */
-export function reportWrongEpochs(
+export function correctEpochs(
   log: PartitionLog,
   segment: Segment,
   batches: Uint8Array,
   position: number,
 ): void {
-  for (let at = 0, checked = -1; at < batches.length; at += batchBytes(batches, at)) {
-    if (batchLeaderEpoch(batches, at) === checked) continue;
-    if (hasEpochOf(log, batches, at)) checked = batchLeaderEpoch(batches, at);
-    else log.quarantine(new CorruptLogError(segment.logPath, position + at, wrongEpoch));
+  // A search in the epochs can be long, so the later batches of a confirmed epoch need none.
+  let confirmed: { readonly epoch: number; readonly endOffset: number } | undefined;
+  for (let at = 0; at < batches.length; at += batchBytes(batches, at)) {
+    const epoch = batchLeaderEpoch(batches, at) as LeaderEpoch;
+    const lastOffset = batchLastOffset(batches, at) as Offset;
+    if (epoch === confirmed?.epoch && lastOffset < confirmed.endOffset) continue;
+    if (hasEpochOf(log, batches, at)) {
+      confirmed = log.epochs.endOffsetFor(epoch, log.logEndOffset);
+      continue;
+    }
+    log.quarantine(new CorruptLogError(segment.logPath, position + at, wrongEpoch));
+    placeBatch(batches, at, batchBaseOffset(batches, at), log.epochs.epochFor(lastOffset)!);
   }
 }

@@ -375,11 +375,14 @@ story('a power cut at any step of a swap leaves the damaged segment or the repai
   }
 });
 
-story('a read reports a wrong leader epoch, and still serves the records', async () => {
-  const replica = await replicaOf('a=1 b=2 c=3', plain);
+story('a read reports a wrong leader epoch, and serves the batch with the right one', async () => {
+  const replica = await replicaOf('a=1', plain);
+  for (const word of ['b=2', 'c=3']) await replica.append(batchOf([keyed(word)]), replica.stored, 4);
+  const written = Buffer.concat(replica.batches());
   const position = positionOf(replica, 1);
-  damage(replica, position + 14);
-  assert.equal((await replica.cold(0)).bytes, replica.log.size);
+  // The first batch of an epoch now looks like the last one of the epoch before.
+  damage(replica, position + 15);
+  assert.deepEqual(Buffer.concat((await replica.cold(0)).parts), written, 'a wrong batch is served');
   assert.deepEqual(
     replica.log.quarantined.positions.map((one) => one.position),
     [position],
