@@ -11,6 +11,7 @@ import { hasLaterEpoch } from '../core/metadata/feature-records/restore-state.ts
 import type { MetadataImage } from '../core/metadata/image.ts';
 import type { PartitionImage } from '../core/metadata/partition-image.ts';
 import { storedTopic } from '../core/metadata/topics.ts';
+import { partitionMetadataName } from '../log/files/partition-metadata.ts';
 import type { LogStore } from '../log/log-store.ts';
 import { segmentBaseOffset } from '../log/segment/segment.ts';
 import { segmentBasesIn } from '../log/repair/closed-folders.ts';
@@ -98,6 +99,12 @@ export class StrayUpkeep {
   async #settle(folder: StrayFolder, notes: StrayNotes): Promise<string | undefined> {
     const { image, remove, store, tasks } = this.#options;
     const { topicId, partition } = folder;
+    // A full disk or a lack of descriptors has stopped the creation of a log.
+    if (
+      topicId === undefined &&
+      store.context.disk.list(folder.path).every(({ name }) => name === partitionMetadataName)
+    )
+      return void remove(folder, 'it has no records');
     const topic = topicId === undefined ? undefined : storedTopic(image().topics, topicId);
     if (topic === undefined) return 'the cluster does not know its topic';
     if (isRetired(topic, partition) && nameToOpen(image(), topic.id, partition) === undefined) {
