@@ -43,6 +43,8 @@ export class BrokerAgreement {
   readonly #servers: readonly CheckedServer[];
   readonly #leaders = new Map<string, Broker>();
   readonly #ledPartitions = new Set<string>();
+  /** The metadata with the highest offset that any broker has served with, also if that broker is down now. */
+  newestImage: MetadataImage | undefined;
 
   constructor(servers: readonly AgreeingServer[]) {
     this.#servers = servers.map((server) => ({ server, turns: undefined, image: undefined, copies: [] }));
@@ -96,6 +98,7 @@ export class BrokerAgreement {
     )?.image;
     if (other !== undefined && !isDeepStrictEqual([...imageRecords(image)], [...imageRecords(other)]))
       throw new Violation(`two brokers have different metadata at offset ${image.lastContainedOffset}`);
+    if (image.lastContainedOffset > (this.newestImage?.lastContainedOffset ?? -1)) this.newestImage = image;
   }
 
   #checkEpoch({ leaderEpoch, stored: { log } }: PartitionLeader, broker: Broker): void {

@@ -4,6 +4,7 @@
  * and each replica must have all records.
  */
 import assert from 'node:assert/strict';
+import { storedTopics, type TopicImage } from '../../../broker/core/metadata/topics.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { Prng } from '../../../common/base/prng.ts';
@@ -19,8 +20,10 @@ import { committedOffsets } from './clients/offset-reads.ts';
 import { RecordDeleter } from './clients/record-deleter.ts';
 import { RoamingReader } from './clients/roaming-reader.ts';
 import { RoutedClient } from './clients/routed-client.ts';
-import { ShortLivedTopic } from './clients/short-lived-topic.ts';
+import { ShortLivedTopic, shortLivedTopic } from './clients/short-lived-topic.ts';
 import { Transactor, type TransactorRole } from './clients/transactor.ts';
+import type { Partition } from './damage/disk-damage.ts';
+import { checkFiles } from './damage/last-files.ts';
 import { canLoseBroker, disturbWith } from './faults.ts';
 import { FaultyCluster, orders } from './faulty-cluster.ts';
 import { compareReplicas, eventually, readReplicas } from './last-reads.ts';
@@ -57,6 +60,7 @@ export class BrokersUnderFaults extends FaultyCluster implements ClientScene {
   /** Each is the disk as one process sees it. That process may report a fatal error. */
   readonly harmedDisks: Set<SimDisk> = new Set();
   hasSickBroker = false;
+  override readonly replicasMin: number = 1;
   readonly #plan: ClusterPlan;
   readonly #settings: RunSettings;
   readonly #settling = Promise.withResolvers<void>();
@@ -87,6 +91,25 @@ export class BrokersUnderFaults extends FaultyCluster implements ClientScene {
       count,
     });
     for (const server of this.servers) server.onFatal = (error) => this.#onFatal(server, error);
+    this.onDamage = (kind, description) => {
+      note(description);
+      count(`damage: ${kind}`);
+    };
+  }
+
+  override get knownTopics(): readonly TopicImage[] {
+    return [...storedTopics(this.agreement.newestImage!.topics)];
+  }
+
+  /** With the topics of the coordinators. */
+  get damageableTopics(): readonly TopicImage[] {
+    return this.knownTopics.filter(({ name }) => !name.startsWith(shortLivedTopic));
+  }
+
+  /** The clients know it also while no broker serves. */
+  override committedEnd(partition: Partition): number {
+    const { end, records } = this.history.of({ topic: partition.topic.name, partition: partition.index });
+    return Math.max(super.committedEnd(partition), end, records.length);
   }
 
   has(feature: ClusterFeature): boolean {
@@ -220,7 +243,7 @@ export class BrokersUnderFaults extends FaultyCluster implements ClientScene {
   /** The other brokers are a majority, so the writers must go on. */
   async #goOnWithoutOne(): Promise<void> {
     const names = this.#plan.actions.map(({ fault }) => fault);
-    if (this.servers.length === 1 || !canLoseBroker(this, names)) return;
+    if (this.servers.length === 1 || !canLoseBroker(names)) return;
     const absent = this.prng.pick(this.servers);
     // A process that was resumed must not be killed in the same event.
     await this.world.sleep(1);
@@ -278,6 +301,7 @@ export class BrokersUnderFaults extends FaultyCluster implements ClientScene {
     for (const { name: topic, partitions } of this.has('compaction') ? this.topics : [])
       if (topic.startsWith('__'))
         for (const partition of partitions.keys()) await compareReplicas(this, { topic, partition });
+    await checkFiles(this, this.count);
     checkBudgets(this);
     if (this.brokers.some(({ storage }) => storage.store.bypass.syncedBytes > 0))
       this.count('seen: run that is written once');

@@ -40,6 +40,14 @@ const chosenRuns: Readonly<
     words: ['one broker', 'retention by size', 'large runs', 'last power cut', 'failed sync'],
     cases: ['excuse: retention.bytes', 'seen: offline disk'],
   },
+  'all replicas of a compacted topic get damaged bytes, and heal through kills': {
+    words: ['compaction', 'transactions 2', 'bit rot', 'kill'],
+    cases: ['fault: bit rot', 'fault: kill', 'excuse: later value of the key'],
+  },
+  'an only replica moves, and its damaged new copy heals': {
+    words: ['large runs', 'move with a damaged copy'],
+    cases: ['fault: move with a damaged copy'],
+  },
   'five brokers with small budgets delete only the requested records': {
     words: [
       'five brokers',

@@ -1,16 +1,12 @@
 /** The faults and operations of a simulated cluster. Each run uses some of them. Each lasts for a random time. */
 import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
-import {
-  alterPartitionReassignmentsApi,
-  alterPartitionReassignmentsRequest,
-  alterPartitionReassignmentsRequestPartition,
-  alterPartitionReassignmentsRequestTopic,
-} from '../../../common/protocol/generated/alter-partition-reassignments.ts';
 import { electLeadersApi, electLeadersRequest } from '../../../common/protocol/generated/elect-leaders.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import type { SimServer } from '../world/sim-server.ts';
-import { invertBit } from './bit-rot.ts';
+import { rotBits } from './bit-rot.ts';
+import { partitionsOf } from './damage/disk-damage.ts';
 import { type FaultyCluster, orders } from './faulty-cluster.ts';
+import { requestMoves } from './moves.ts';
 
 /** Faults are shorter or longer than the session of a broker, which takes 4 seconds. */
 const faultMsMax = 10_000;
@@ -23,8 +19,8 @@ const briefMsMax = 20;
 const diskCheckMs = 100;
 
 const erasedDisk = 'erased disk';
-const bitRot = 'bit rot';
-const wrongChecksum = 'read with a wrong checksum';
+export const bitRot = 'bit rot';
+export const damagedMove = 'move with a damaged copy';
 const reassignment = 'reassignment';
 
 /** Its result is false if it has found nothing to harm. */
@@ -45,12 +41,6 @@ function cut({ world }: FaultyCluster, links: readonly Link[], durationMs: numbe
 }
 
 const anyServer = ({ prng, servers }: FaultyCluster): SimServer => prng.pick(servers);
-
-/** Waits until the cluster can afford the loss of a copy. Returns false if the time of faults has ended. */
-async function untilCanLoseDisk(cluster: FaultyCluster): Promise<boolean> {
-  while (!cluster.isSettling && !(await cluster.canLoseDisk())) await cluster.world.sleep(diskCheckMs);
-  return !cluster.isSettling;
-}
 
 export const clusterFaults: Readonly<Record<string, Fault>> = {
   kill: (cluster, durationMs) => anyServer(cluster).kill(durationMs),
@@ -89,22 +79,20 @@ export const clusterFaults: Readonly<Record<string, Fault>> = {
     network.delay(from, to, cluster.prng.below(slownessMsMax));
     timers.after(durationMs, () => network.restore(from, to));
   },
+  // It waits until the cluster can afford that loss.
   [erasedDisk]: async (cluster, durationMs) => {
-    if (!(await untilCanLoseDisk(cluster))) return false;
-    anyServer(cluster).erase(durationMs);
+    const victim = anyServer(cluster);
+    while (!cluster.isSettling && !(await cluster.canLoseDisk(victim)))
+      await cluster.world.sleep(diskCheckMs);
+    if (cluster.isSettling) return false;
+    victim.erase(durationMs);
     return true;
   },
-  [bitRot]: async (cluster, durationMs) => {
-    if (!(await untilCanLoseDisk(cluster))) return false;
-    cluster.hasDamage = true;
-    const hasInverted = await invertBit(cluster, durationMs);
-    cluster.hasDamage = false;
-    return hasInverted;
-  },
-  // The bytes on the disk are intact, so this may hit any number of replicas. With bit rot elsewhere, it could be the last good one.
-  [wrongChecksum]: (cluster) => {
+  [bitRot]: rotBits,
+  // The bytes on the disk stay as they are, so this may hit any replica, also the last intact one.
+  'read with a wrong checksum': (cluster) => {
     const replicas = [...(anyServer(cluster).serving?.replicas.visibleReplicas() ?? [])];
-    if (replicas.length === 0 || cluster.hasDamage) return false;
+    if (replicas.length === 0) return false;
     const { log } = cluster.prng.pick(replicas).stored;
     log.quarantine(new CorruptLogError(log.active.logPath, 0, 'the checksum is wrong'));
     return true;
@@ -137,26 +125,23 @@ export const clusterFaults: Readonly<Record<string, Fault>> = {
     const request = electLeadersRequest({ electionType: 0, topicPartitions: null });
     await admin.cluster.askAdmin(electLeadersApi, request);
   },
-  [reassignment]: async ({ admin, prng, servers }) => {
-    const ids = servers.map((_, index) => index + 1);
-    const partitions = Array.from({ length: orders.partitions }, (_, partitionIndex) => {
-      const replicas = prng.shuffle([...ids]).slice(0, prng.between(2, 3));
-      return alterPartitionReassignmentsRequestPartition({ partitionIndex, replicas });
-    });
-    const topics = [alterPartitionReassignmentsRequestTopic({ name: orders.topic, partitions })];
-    await admin.cluster.askAdmin(
-      alterPartitionReassignmentsApi,
-      alterPartitionReassignmentsRequest({ topics }),
-    );
+  [reassignment]: async (cluster) => {
+    const { prng, damage, brokerIds, replicasMin } = cluster;
+    const moves = partitionsOf(cluster.knownTopics.filter(({ name }) => name === orders.topic))
+      .map((partition) => {
+        const replicas = prng.chance(0.2) ? replicasMin : prng.between(2, 3);
+        return { partition, target: prng.shuffle([...brokerIds]).slice(0, replicas) };
+      })
+      .filter(({ partition, target }) => damage.copiesOf(partition).mayMoveTo(target));
+    if (moves.length === 0) return false;
+    await requestMoves(cluster, moves);
+    return true;
   },
 };
 
-/** False if partitions or the quorum may need a certain broker, because the others have too few copies. */
-export function canLoseBroker(cluster: FaultyCluster, names: readonly string[]): boolean {
-  if ([erasedDisk, bitRot, reassignment].some((name) => names.includes(name))) return false;
-  // A replica with a wrong checksum is deleted and copied again. Until then, another broker may have the only copy.
-  return !names.includes(wrongChecksum) || cluster.hasAllCopies;
-}
+/** False if, after these faults, partitions or the quorum may need a certain broker, because the others have too few copies. */
+export const canLoseBroker = (names: readonly string[]): boolean =>
+  ![erasedDisk, bitRot, reassignment, damagedMove].some((name) => names.includes(name));
 
 /** Injects a fault for a random time. A failure ends the run. Resolves with false if the fault had no effect. */
 export function disturbWith<Cluster extends FaultyCluster>(

@@ -18,6 +18,7 @@ import { SimClient } from '../world/sim-client.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import { SimWorld } from '../world/sim-world.ts';
 import { BrokerAgreement } from './broker-agreement.ts';
+import { DiskDamage, type Partition, partitionsOf } from './damage/disk-damage.ts';
 
 /** The topic that faults move and damage. */
 export const orders: AuditedTopic = { topic: 'orders', partitions: 3 };
@@ -65,8 +66,11 @@ export abstract class FaultyCluster {
   readonly #subnet: string;
   /** No new fault may begin. */
   isSettling = false;
-  /** A replica has a damaged byte. */
-  hasDamage = false;
+  readonly damage: DiskDamage;
+  /** Called for each place that a fault has damaged. */
+  onDamage: (kind: string, description: string) => void = () => {};
+  /** The fewest replicas that a move may leave. */
+  readonly replicasMin: number = 2;
 
   /** `patience` is a factor for polls and timeouts. `settings` are for all brokers, or a function of the id. Each is `name=value`. */
   constructor(
@@ -93,6 +97,7 @@ export abstract class FaultyCluster {
           bucket,
         ),
     );
+    this.damage = new DiskDamage(this.servers);
     this.agreement = new BrokerAgreement(this.servers);
     world.afterEachEvent = () => this.agreement.check();
     this.admin = this.client(10);
@@ -109,6 +114,10 @@ export abstract class FaultyCluster {
 
   get machines(): readonly SimMachine[] {
     return this.servers.map(({ machine }) => machine);
+  }
+
+  get brokerIds(): readonly number[] {
+    return this.servers.map((_, at) => at + 1);
   }
 
   get brokers(): readonly Broker[] {
@@ -133,10 +142,15 @@ export abstract class FaultyCluster {
     return new SimClient(this.clientMachine(host), this.machines);
   }
 
-  async until(what: string, isTrue: () => boolean, timeoutMs: number = healingMsMax): Promise<void> {
+  async until(
+    what: string | (() => string),
+    isTrue: () => boolean,
+    timeoutMs: number = healingMsMax,
+  ): Promise<void> {
     const endMs = this.world.timers.nowMs + timeoutMs;
     while (!isTrue()) {
-      if (this.world.timers.nowMs > endMs) throw new Violation(`not within ${timeoutMs} ms: ${what}`);
+      if (this.world.timers.nowMs > endMs)
+        throw new Violation(`not within ${timeoutMs} ms: ${typeof what === 'string' ? what : what()}`);
       await this.world.sleep(20);
     }
   }
@@ -148,22 +162,53 @@ export abstract class FaultyCluster {
     return newest === undefined ? [] : [...storedTopics(newest.topics)];
   }
 
+  /** The topics as the faults know them. A subclass may know them also while no broker serves. */
+  get knownTopics(): readonly TopicImage[] {
+    return this.topics;
+  }
+
+  /** The topics whose files may be damaged now. */
+  abstract get damageableTopics(): readonly TopicImage[];
+
+  /** All offsets below this one are committed. */
+  committedEnd({ topic, index }: Partition): number {
+    const copies = this.brokers.map(({ replicas }) => replicas.storedTopic(topic.id)?.replicas[index]);
+    return Math.max(0, ...copies.map((replica) => replica?.highWatermark ?? 0));
+  }
+
   get #areReplicasInSync(): boolean {
     const partitions = this.topics.flatMap((topic) => topic.partitions);
     return partitions.every(({ isr, replicas }) => isr.length === replicas.length);
   }
 
-  /** True if all brokers serve, and all replicas are in sync and intact. */
-  get hasAllCopies(): boolean {
-    if (this.brokers.length < this.servers.length || !this.#areReplicasInSync || this.hasDamage) return false;
-    const replicas = this.brokers.flatMap((broker) =>
-      [...broker.replicas.storedTopics()].flatMap((topic) => topic.replicas),
-    );
-    return !replicas.some((replica) => replica?.stored.log.isDamaged === true);
+  get #doAllServeInSync(): boolean {
+    return this.brokers.length === this.servers.length && this.#areReplicasInSync;
   }
 
-  /** True if a disk can be lost now: no copy is missing, and the quorum has committed the present disks of all voters. */
-  async canLoseDisk(): Promise<boolean> {
+  /** The names of the logs for which a broker reports damage. */
+  get #quarantinedLogs(): readonly string[] {
+    return this.brokers
+      .flatMap((broker) => [...broker.replicas.storedTopics()].flatMap((topic) => topic.replicas))
+      .flatMap((replica) => (replica?.stored.log.quarantined.size ? replica.stored.log.name : []));
+  }
+
+  /** True if all brokers serve, and all replicas are in sync and intact. */
+  get hasAllCopies(): boolean {
+    if (!this.#doAllServeInSync || this.#quarantinedLogs.length > 0) return false;
+    return this.damage.findDamage(this.topics) === undefined;
+  }
+
+  #hasOtherCopies(victim: SimServer): boolean {
+    const id = this.servers.indexOf(victim) + 1;
+    const partitions = partitionsOf(this.topics);
+    return this.#doAllServeInSync && partitions.every((one) => this.damage.copiesOf(one).mayErase(id));
+  }
+
+  /**
+   * True if the disk of `victim` can be lost now, or any disk without that parameter. Each batch has another intact copy, and the quorum
+   * has committed the present disks of all voters.
+   */
+  async canLoseDisk(victim?: SimServer): Promise<boolean> {
     const partitions = [describeQuorumRequestPartition({ partitionIndex: 0 })];
     const topics = [describeQuorumRequestTopic({ topicName: '__cluster_metadata', partitions })];
     const { cluster } = this.admin;
@@ -173,7 +218,7 @@ export abstract class FaultyCluster {
     // The leader names its newest voters. Until they are committed, the other nodes may need the former ones for an election.
     if (voters.some(({ logEndOffset }) => logEndOffset > highWatermark)) return false;
     const disks = new Set(this.brokers.map(({ storage }) => storage.identity.directoryId));
-    if (!this.hasAllCopies) return false;
+    if (!(victim === undefined ? this.hasAllCopies : this.#hasOtherCopies(victim))) return false;
     return voters.length >= 3 && voters.every(({ replicaDirectoryId }) => disks.has(replicaDirectoryId));
   }
 
@@ -193,7 +238,15 @@ export abstract class FaultyCluster {
   }
 
   async untilWhole(): Promise<void> {
-    await this.until('damaged bytes are replaced', () => !this.hasDamage);
+    const findDamage = (): string | undefined => this.damage.findDamage(this.topics);
+    await this.until(
+      () => `damaged bytes are replaced: ${findDamage()}`,
+      () => findDamage() === undefined,
+    );
+    await this.until(
+      () => `no broker reports damage any more: ${this.#quarantinedLogs.join(', ')}`,
+      () => this.#quarantinedLogs.length === 0,
+    );
     await this.until('all replicas are in sync', () => this.#areReplicasInSync);
     await this.#checkMetadata();
   }

@@ -62,8 +62,8 @@ export function readReplicas(cluster: JudgedCluster, client: RoutedClient, place
     `all transactions end on all replicas of ${nameOf(place)}, and each can be read`,
     async () => {
       const [start, end] = await Promise.all([
-        boundOf(client, place, 'start'),
-        boundOf(client, place, 'end'),
+        boundOf(history, client, place, 'start'),
+        boundOf(history, client, place, 'end'),
       ]);
       history.sawStart(place, start);
       const { partitions } = (await client.cluster.metadata([place.topic])).topics[0]!;

@@ -1,6 +1,7 @@
 /** Bugs that are planted in whole brokers to test that the random runs and the stories find them. */
 import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 import { clientBugs } from './client-bugs.ts';
+import { damageBugs } from './damage-bugs.ts';
 import { deletionBugs } from './deletion-bugs.ts';
 
 const sessions = 'broker/host/controller/broker-sessions.ts';
@@ -11,6 +12,7 @@ const lacksCommitted = /is in the ISR (?:or ELR )?of \S+, and lacks committed re
 
 export const mutants: readonly PlantedBug[] = [
   ...clientBugs,
+  ...damageBugs,
   ...deletionBugs,
   {
     name: 'the controller takes its own min.insync.replicas for that of an unknown leader',

@@ -6,7 +6,8 @@ import { leak } from '../product/budgets.ts';
 import { sicknesses } from '../sickness/sicknesses.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
 import type { SimServer } from '../world/sim-server.ts';
-import { clockJumpMsMax, clusterFaults, type Fault } from './faults.ts';
+import { damageMovedCopy } from './bit-rot.ts';
+import { clockJumpMsMax, clusterFaults, damagedMove, type Fault } from './faults.ts';
 import type { FaultyCluster } from './faulty-cluster.ts';
 
 /** The parts of `BrokersUnderFaults` that the faults use. */
@@ -62,6 +63,7 @@ const failing =
 
 export const plainFaults: Readonly<Record<string, PlainFault>> = {
   ...clusterFaults,
+  [damagedMove]: damageMovedCopy,
   'failed sync': failing('syncFailures'),
   'failed write': failing('writeFailures'),
   // No descriptor is free all the time, or again and again for a few milliseconds.

@@ -5,6 +5,7 @@
  */
 import { Prng } from '../../../common/base/prng.ts';
 import { quoted } from '../product/replay.ts';
+import { bitRot } from './faults.ts';
 import { faultsOfOne, plainFaults } from './plain-faults.ts';
 
 /** Each feature with the share of the seeds that draw it. */
@@ -85,7 +86,11 @@ const oneAfterAnother = (actions: readonly PlannedFault[]): PlannedFault[] =>
 /** If `words` name features, the plan has exactly these. The same holds for faults. */
 export function planOf(seed: number, words: readonly string[] = [], size?: PlanSize): ClusterPlan {
   const prng = new Prng(seed ^ planSalt);
-  const drawn = clusterFeatures.filter((feature) => prng.chance(featureShares[feature]));
+  const namedFaults = words.filter((word) => word in plainFaults);
+  const needsCluster = namedFaults.some((name) => !faultsOfOne.includes(name));
+  const drawn = clusterFeatures
+    .filter((feature) => prng.chance(featureShares[feature]))
+    .filter((feature) => feature !== 'one broker' || !needsCluster);
   const named = clusterFeatures.filter((feature) => words.includes(feature));
   const chosen = named.length > 0 ? named : drawn;
   const features = chosen.filter((feature) => feature !== 'five brokers' || !chosen.includes('one broker'));
@@ -95,9 +100,9 @@ export function planOf(seed: number, words: readonly string[] = [], size?: PlanS
     pauseMsMax: prng.pick([400, 1_500, 3_000]),
     calmness: 1,
   };
-  const namedFaults = words.filter((word) => word in plainFaults);
   const drawnFaults = prng.shuffle(possibleFaults(features)).slice(0, kinds);
   if (!features.includes('one broker') && prng.chance(0.2)) drawnFaults.push('sick broker');
+  if (!features.includes('one broker') && prng.chance(0.25)) drawnFaults.push(bitRot);
   if (features.includes('small budgets')) drawnFaults.push('leak');
   if (features.some((feature) => feature.endsWith('group')) && prng.chance(0.4))
     drawnFaults.push('group member killed');

@@ -26,14 +26,7 @@ const dayMs = 86_400_000;
 
 const limitOf = (value: number): string => String(value === Infinity ? -1 : value);
 
-/**
- * A reassignment may leave two replicas, and one of them then commits alone by default. If that one has
- * unnoticed damage, no other replica is known to have all committed records.
- */
-const needsTwoCopies = (actions: ClusterPlan['actions']): boolean =>
-  ['bit rot', 'reassignment'].every((name) => actions.some(({ fault }) => fault === name));
-
-export function settingsOf({ seed, features, actions, calmness }: ClusterPlan): RunSettings {
+export function settingsOf({ seed, features, calmness }: ClusterPlan): RunSettings {
   const prng = new Prng(seed ^ settingsSalt);
   const has = (feature: ClusterFeature): boolean => features.includes(feature);
   /** It draws also without the feature, so that the other values stay when a plan shrinks. */
@@ -62,12 +55,14 @@ export function settingsOf({ seed, features, actions, calmness }: ClusterPlan): 
     ['segment.ms', String(prng.pick([300, 1_000, deletes || has('compaction') ? 2_000 : dayMs]) * calmness)],
     ['file.delete.delay.ms', String(prng.pick([0, 500, 60_000]))],
   ]);
-  if (needsTwoCopies(actions)) ofOrders.set('min.insync.replicas', '2');
+  // With a longer period, damage collects, and reads and starts meet it first.
+  const scrubMs = calmness > 1 ? 30_000 : prng.pick([1_000, 3_000, 10_000]);
   const ofBrokers = [
     'log.wal.file.bytes=2097152',
     `log.wal.bypass.bytes=${drawn('large runs', [100, 400, 1_000], 131_072)}`,
     `log.flush.offset.checkpoint.interval.ms=${drawn('frequent checkpoints', [700, 2_000], 60_000) * calmness}`,
     `producer.id.expiration.ms=${producerMs}`,
+    `caudal.scrub.period.ms=${scrubMs}`,
     'group.initial.rebalance.delay.ms=100',
     'group.consumer.assignment.interval.ms=0',
     'group.consumer.min.heartbeat.interval.ms=1000',
@@ -75,7 +70,8 @@ export function settingsOf({ seed, features, actions, calmness }: ClusterPlan): 
     `group.min.session.timeout.ms=${sessionTimeoutMs}`,
     `group.consumer.min.session.timeout.ms=${sessionTimeoutMs}`,
     `group.consumer.session.timeout.ms=${sessionTimeoutMs}`,
-    ...(deletes || has('short expiries') ? [`log.retention.check.interval.ms=${600 * calmness}`] : []),
+    // Its passes also delete the directories that were set aside.
+    `log.retention.check.interval.ms=${(deletes || has('short expiries') ? 600 : 3_000) * calmness}`,
     // These also compact the logs of the coordinators.
     ...(has('compaction')
       ? [

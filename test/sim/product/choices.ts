@@ -27,10 +27,8 @@ const aftermathMs = 5_000;
 
 /** Resolves when the fault has ended, and counts it unless it has found nothing to harm. */
 export async function inject(fixture: Fixture, name: string, fault: Fault<Fixture>): Promise<void> {
-  const { world, setup } = fixture;
+  const { world } = fixture;
   if (fixture.sparedFaults.includes(name)) return;
-  // With two replicas, only the other one can repair it.
-  if (name === 'read with a wrong checksum' && setup.hasFewCopies && !fixture.hasAllCopies) return;
   const noteEffect = (ms: number): void => {
     const untilMs = world.timers.nowMs + ms + aftermathMs;
     if (name in clusterFaults || name in rackFaults)

@@ -7,6 +7,7 @@ import { FaultyCluster, orders } from '../cluster/faulty-cluster.ts';
 import { brokerPort } from '../world/sim-broker.ts';
 import { SimBucket } from '../world/sim-bucket.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimServer } from '../world/sim-server.ts';
 import type { NewSimConnection } from '../world/sim-network.ts';
 import { withRegistry } from '../world/sim-registry.ts';
 import type { SimWorld } from '../world/sim-world.ts';
@@ -36,12 +37,13 @@ import { Registry } from './registry/registry.ts';
 import type { Fixture } from './fixture.ts';
 import { recoveryWindow, recoveryWindowMs, type Setup, shortPeriodMs } from './setup.ts';
 
-function settingsOf({ features, hasFewCopies }: Setup): string[] {
+function settingsOf({ features, faults, hasFewCopies }: Setup): string[] {
   return [
     'log.retention.check.interval.ms=1000',
     'log.flush.offset.checkpoint.interval.ms=5000',
     'log.cleaner.backoff.ms=1000',
     'caudal.remote.heartbeat.ms=1000',
+    ...(faults.includes('bit rot') ? ['caudal.scrub.period.ms=5000'] : []),
     ...(features.has('queue') ? shareBrokerSettings : []),
     ...(features.has('registry') ? [withRegistry] : []),
     ...(features.has('written once') ? ['log.wal.bypass.bytes=100'] : []),
@@ -119,6 +121,7 @@ export class ProductCluster extends FaultyCluster implements Fixture {
     this.setup = setup;
     this.note = note;
     this.count = count;
+    this.onDamage = (_kind, description) => note(description);
     this.bucket = bucket;
     this.topicNames = [
       orders.topic,
@@ -186,8 +189,14 @@ export class ProductCluster extends FaultyCluster implements Fixture {
   }
 
   /** A fault that destroys a copy may have waited for this moment since before an action began. */
-  override async canLoseDisk(): Promise<boolean> {
-    return (await super.canLoseDisk()) && this.sparedFaults.length === 0;
+  override async canLoseDisk(victim?: SimServer): Promise<boolean> {
+    return (await super.canLoseDisk(victim)) && this.sparedFaults.length === 0;
+  }
+
+  /** While a broker is down, an action may lose or replace records without a fault. */
+  get damageableTopics(): readonly TopicImage[] {
+    if (this.sparedFaults.length > 0 || this.brokers.length < this.servers.length) return [];
+    return this.topics.filter(({ name }) => this.topicNames.includes(name));
   }
 
   topicNamed(name: string): TopicImage | undefined {

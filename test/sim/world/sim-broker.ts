@@ -13,6 +13,8 @@ import '../../../broker/host/controller/single-balance.ts';
 import '../../../broker/host/replication/repair/range-repairs.ts';
 import '../../../broker/host/replication/repair/unopened-repairs.ts';
 import '../../../broker/host/stray-upkeep.ts';
+import '../../../broker/host/replication/read-back/read-back.ts';
+import '../../../broker/log/scrub/scrubber.ts';
 import { Broker } from '../../../broker/broker.ts';
 import type { BrokerOptions } from '../../../broker/parts/context.ts';
 import { loadConfig } from '../../../broker/config.ts';

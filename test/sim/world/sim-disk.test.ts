@@ -288,3 +288,18 @@ test('a slow sync of a file does not undo a later one that has ended first', () 
   file.survivor(new Prng(1), 'nothing').read(left, 0);
   assert.deepEqual([...left], [2, 2]);
 });
+
+test('rot is seen by reads and after a power cut, and makes no unsynced byte durable', async () => {
+  const disk = await makeDisk();
+  const file = writeFile(disk, '/d/f', filled(2, 1));
+  await file.sync();
+  await disk.syncDirectory('/d');
+  const inode = disk.filesIn('/d').get('/d/f')!;
+  inode.rot(filled(1, 7), 0);
+  assert.equal(inode.isDirty(), false);
+  file.writeSync([filled(2, 2)], 2);
+  inode.rot(filled(2, 8), 1);
+  assert.equal(disk.readFile('/d/f').join(), '7,8,8,2');
+  const left = outcomes(disk, (one) => one.readFile('/d/f').join());
+  assert.deepEqual([...left.keys()].sort(), ['7,8', '7,8,0,0', '7,8,8,2']);
+});

@@ -220,6 +220,15 @@ export class SimDisk implements Disk, FileDevice {
     });
   }
 
+  /** For checks and faults: the files of a folder by their paths, also while the disk has no power. Empty if there is no such folder. */
+  filesIn(directory: string): Map<string, SimInode> {
+    const folder = this.#names.find(directory);
+    const files = new Map<string, SimInode>();
+    for (const [name, node] of folder instanceof SimFolder ? folder.entries : [])
+      if (node instanceof SimInode) files.set(`${directory}/${name}`, node);
+    return files;
+  }
+
   makeDirectory(path: string): void {
     this.assertPower();
     const parts = path.split('/');

@@ -74,6 +74,23 @@ export class SimInode {
     else this.#lost.set(index, this.#cached[index]);
   }
 
+  /** Changes bytes in the page cache and on the device, as if a failing device had returned them. No page becomes dirty. */
+  rot(bytes: Uint8Array, position: number): void {
+    const pages = pagesOf(position, bytes.length);
+    const synced = pages.filter((index) => this.#cached[index] === this.#durable[index]);
+    const lost = pages.filter((index) => !synced.includes(index) && this.#isClean(index));
+    overlay(this.#cached, bytes, position);
+    overlay(this.#durable, bytes.subarray(0, Math.max(0, this.#durableSize - position)), position);
+    for (const index of synced) this.#durable[index] = this.#cached[index];
+    for (const index of lost) this.#lost.set(index, this.#cached[index]);
+  }
+
+  /** For checks: all bytes. It loads no evicted page. */
+  content(): Buffer {
+    const pages = Array.from(this.#cached, (page) => page ?? zeroPage);
+    return Buffer.concat(pages, this.size);
+  }
+
   cachedPages(position: number, length: number): CachedPages {
     const pages = pagesOf(position, length);
     const cached = pages.filter(

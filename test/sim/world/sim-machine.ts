@@ -106,6 +106,11 @@ export class SimMachine {
     return this.#life.disk;
   }
 
+  /** The number of times that power has returned. */
+  get boots(): number {
+    return this.#boots;
+  }
+
   get isFrozen(): boolean {
     return this.#life.process.isFrozen;
   }

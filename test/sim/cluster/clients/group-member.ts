@@ -110,7 +110,7 @@ export class GroupMember extends SteppingClient {
       fetchOnce(scene.history, connection, { place, offset, readsCommitted: true, leaderEpoch }),
     );
     // Like `auto.offset.reset=earliest`. The history judges that start.
-    const next = report?.next ?? (await boundOf(client, place, 'start'));
+    const next = report?.next ?? (await boundOf(scene.history, client, place, 'start'));
     if (report === undefined) scene.history.sawStart(place, next);
     this.#owned.set(partition, Math.max(offset, next));
   }

@@ -35,6 +35,7 @@ export async function fetchOnce(
     isolationLevel: readsCommitted ? 1 : 0,
     position: { currentLeaderEpoch: leaderEpoch },
   });
+  const checkStart = history.of(place).expectStart(leaderEpoch);
   const response = await connection.request(fetchApi, request, { versionMax: 12 });
   throwIfFailed(response.errorCode, nameOf(place));
   const answer = response.responses[0]!.partitions[0]!;
@@ -43,6 +44,7 @@ export async function fetchOnce(
     return undefined;
   }
   throwIfFailed(answer.errorCode, nameOf(place));
+  checkStart(answer.logStartOffset);
   return {
     ...history.fetched(order, answer),
     start: answer.logStartOffset,
@@ -51,13 +53,20 @@ export async function fetchOnce(
 }
 
 /** Asks the leader for the start of its log, or for its high watermark. */
-export function boundOf(client: RoutedClient, place: TopicPlace, bound: 'start' | 'end'): Promise<number> {
+export function boundOf(
+  history: ClientHistory,
+  client: RoutedClient,
+  place: TopicPlace,
+  bound: 'start' | 'end',
+): Promise<number> {
   return client.atLeader(place, async (connection, { leaderEpoch }) => {
     const request = listOffsetsOf(place.topic, bound === 'start' ? -2 : -1, [place.partition]);
     request.topics[0]!.partitions[0]!.currentLeaderEpoch = leaderEpoch;
+    const checkStart = history.of(place).expectStart(leaderEpoch);
     const { topics } = await connection.request(listOffsetsApi, request, { versionMax: 7 });
     const answer = topics[0]!.partitions[0]!;
     throwIfFailed(answer.errorCode, nameOf(place));
+    if (bound === 'start') checkStart(answer.offset);
     return answer.offset;
   });
 }

@@ -8,6 +8,7 @@ import {
 } from '../../../../common/protocol/generated/metadata.ts';
 import { nameOf } from '../model/sent-records.ts';
 import { SteppingClient } from './client-scene.ts';
+import { boundOf } from './offset-reads.ts';
 import { throwIfFailed } from './routed-client.ts';
 
 export class RecordDeleter extends SteppingClient {
@@ -17,6 +18,8 @@ export class RecordDeleter extends SteppingClient {
     const { prng, scene, client } = this;
     const place = prng.pick(scene.orders);
     const seen = scene.history.of(place);
+    // The next deletion would hide that the last one was undone.
+    await boundOf(scene.history, client, place, 'start');
     const end = Math.max(seen.start, seen.records.length);
     const offset = prng.chance(0.15) ? end : prng.between(seen.start, Math.ceil((seen.start + end) / 2));
     const topics = [{ name: place.topic, partitions: [{ partitionIndex: place.partition, offset }] }];
@@ -28,12 +31,12 @@ export class RecordDeleter extends SteppingClient {
       if (answer.errorCode === errorCode.OFFSET_OUT_OF_RANGE) return false;
       throwIfFailed(answer.errorCode, nameOf(place));
       scene.history.sawStart(place, answer.lowWatermark);
-      // Only the in-sync replicas confirm a deletion. Another one may be eligible, and lead without it.
+      seen.confirmedStart = Math.max(seen.confirmedStart, offset);
+      // The response has no leader epoch, and the one that this client knows may be old.
       const request = metadataRequest({ topics: [metadataRequestTopic({ name: place.topic })] });
       const { partitions } = (await connection.request(metadataApi, request)).topics[0]!;
-      const { isrNodes, replicaNodes } = partitions.find((one) => one.partitionIndex === place.partition)!;
-      if (isrNodes.length < replicaNodes.length) scene.count('excuse: deletion without a replica');
-      else seen.confirmedStart = Math.max(seen.confirmedStart, offset);
+      const { leaderEpoch } = partitions.find((one) => one.partitionIndex === place.partition)!;
+      seen.confirmations.push({ start: offset, leaderEpoch });
       return true;
     });
   }

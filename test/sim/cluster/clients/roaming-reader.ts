@@ -35,7 +35,7 @@ export class RoamingReader extends SteppingClient {
 
   async #checkEnd(place: TopicPlace): Promise<boolean> {
     const before = this.#ends.get(place) ?? 0;
-    const end = await boundOf(this.client, place, 'end');
+    const end = await boundOf(this.scene.history, this.client, place, 'end');
     if (end < before)
       throw new Violation(`the end of ${nameOf(place)} has gone back from ${before} to ${end}`);
     this.#ends.set(place, end);

@@ -9,7 +9,7 @@ import { Violation } from '../../../support/violation.ts';
 import type { SimClient } from '../../world/sim-client.ts';
 import type { ClientScene } from './client-scene.ts';
 
-const shortLivedTopic = 'short-lived';
+export const shortLivedTopic = 'short-lived';
 const pauseMs = 300;
 const recordsPerLife = 5;
 

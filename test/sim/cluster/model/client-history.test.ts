@@ -63,3 +63,14 @@ test('a wrong sequence is excused only by a deletion that was sent for an offset
   partition.deletions.push({ offset: 4, sentAtMs: 1 }, { offset: 5, sentAtMs: 10 });
   assert.deepEqual([partition.mayBeDeleted(4, 9), partition.mayBeDeleted(4, 10)], [false, true]);
 });
+
+test('a confirmed deletion binds the leaders of its epoch and of later ones, from the next request on', () => {
+  const partition = historyWith().history.of(place);
+  const earlierRequest = partition.expectStart(3);
+  partition.confirmations.push({ start: 5, leaderEpoch: 3 });
+  earlierRequest(4);
+  partition.expectStart(2)(4);
+  partition.expectStart(3)(5);
+  for (const epoch of [3, 4])
+    assert.throws(() => partition.expectStart(epoch)(4), /after a deletion up to 5/);
+});

@@ -127,6 +127,8 @@ export class ClientHistory {
       if (batch.lastOffset < next) throw new Violation(`a fetch of ${partition.name} goes back from ${next}`);
       if (batch.lastOffset >= (readsCommitted ? answer.lastStableOffset : answer.highWatermark))
         throw new Violation(`offset ${batch.lastOffset} of ${partition.name} is read before it is committed`);
+      const { baseOffset, leaderEpoch, recordsCount } = batch.header;
+      if (recordsCount > 0) partition.sawLeaderEpoch(baseOffset, leaderEpoch);
       for (const read of batch.isControl ? [] : recordsIn(batch)) {
         if (read.offset < offset) continue;
         const { id, batch: sent } = this.#identify(partition, read);

@@ -22,8 +22,10 @@ export class SeenPartition {
   readonly records: (SentRecord | undefined)[] = [];
   /** All DeleteRecords requests, also those without a response. */
   readonly deletions: { readonly offset: number; readonly sentAtMs: number }[] = [];
-  /** The highest start that DeleteRecords has confirmed while all replicas were in sync. */
+  /** The highest start that DeleteRecords has confirmed. */
   confirmedStart = 0;
+  /** Confirmed starts, each with a leader epoch that its leader has named afterwards. */
+  readonly confirmations: { readonly start: number; readonly leaderEpoch: number }[] = [];
   /** The highest high watermark that a fetch has reported. */
   end = 0;
   readonly #promise: TopicPromise;
@@ -32,6 +34,8 @@ export class SeenPartition {
   /** By offset, the first time at which a Fetch response has left it out. */
   readonly #skippedAtMs = new Map<number, number>();
   readonly #offsetsByKey = new Map<string, number[]>();
+  /** By the base offset of a fetched batch. */
+  readonly #leaderEpochs = new Map<number, number>();
 
   constructor(name: string, promise: TopicPromise) {
     this.name = name;
@@ -54,6 +58,31 @@ export class SeenPartition {
 
   sawStart(start: number, atMs: number): void {
     while (this.#passedAtMs.length < start) this.#passedAtMs.push(atMs);
+  }
+
+  /**
+   * Call it before a request to the leader of this epoch, and its result with the start that this leader reports. A replaced leader may
+   * not know of a deletion, but each later one must.
+   */
+  expectStart(leaderEpoch: number): (start: number) => void {
+    const known = this.confirmations.filter((confirmation) => confirmation.leaderEpoch <= leaderEpoch);
+    const confirmed = Math.max(0, ...known.map(({ start }) => start));
+    return (start) => {
+      if (start < confirmed)
+        throw new Violation(
+          `the leader of ${this.name} starts at ${start}, after a deletion up to ${confirmed}`,
+        );
+    };
+  }
+
+  /** No checksum covers the leader epoch of a batch, and consumers compare it to detect a truncation. */
+  sawLeaderEpoch(baseOffset: number, leaderEpoch: number): void {
+    const known = this.#leaderEpochs.get(baseOffset) ?? leaderEpoch;
+    if (known !== leaderEpoch)
+      throw new Violation(
+        `offset ${baseOffset} of ${this.name} has two leader epochs: ${known} and ${leaderEpoch}`,
+      );
+    this.#leaderEpochs.set(baseOffset, leaderEpoch);
   }
 
   sawGap(from: number, to: number, atMs: number): void {
