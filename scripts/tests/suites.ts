@@ -43,7 +43,7 @@ export const weights: readonly (readonly [Weight, readonly string[]])[] = [
     'heavy',
     [
       'test/clients/cluster/**/!(features|kafka-cluster|zones).test.ts',
-      'test/clients/{sickness,accidents}/*.test.ts',
+      'test/clients/{sickness,accidents,damage}/*.test.ts',
       'test/clients/{mirror,ecosystem/flink,ecosystem/spark,ecosystem/large-batches}/*.long.test.ts',
       'test/clients/conformance/{matrix,cluster-matrix.long}.test.ts',
       'test/clients/share/{cluster,mixed-cluster.long}.test.ts',
