@@ -28,7 +28,7 @@ test('a broker of 0.5.0 gives the batch for a repair', { skip }, async (context)
   await cluster.untilReplicated();
   const values = ['first', 'second', 'third'];
   for (const value of values) await writer.append('orders', [record(value)]);
-  writer.close();
+  await writer.close();
 
   await own.stop();
   const [path] = globSync(`${own.dataFolder}/orders-0/*.log`) as [string];
