@@ -3,6 +3,7 @@ import {
   type DeletedRange,
   deleteRecords,
   type DeletionLimit,
+  PartlyDeletedError,
   planRecordDeletion,
   type RecordDeletionPlan,
   requireUnmirrored,
@@ -35,18 +36,13 @@ function previewOf({ topic, ranges, unread }: RecordDeletionPlan): string {
   return `Records of topic ${topic} to delete:\n${table(rangeHeader, ranges.map(rangeCells))}\n${groups}\n`;
 }
 
-/** The message of a failure says how far the deletion came, because it cannot be undone. */
 async function execute(cluster: Cluster, plan: RecordDeletionPlan): Promise<void> {
-  const done: number[] = [];
-  for (const range of [...plan.ranges, ...plan.repeated]) {
-    try {
-      await deleteRecords(cluster, plan, range);
-    } catch (error) {
-      const problem = explain(error);
-      if (problem === undefined || done.length === 0) throw error;
-      throw new CommandError(`${problem}\nthe records of these partitions are deleted: ${done.join(', ')}`);
-    }
-    done.push(range.partition);
+  try {
+    await deleteRecords(cluster, plan, ...plan.ranges, ...plan.repeated);
+  } catch (error) {
+    if (!(error instanceof PartlyDeletedError)) throw error;
+    const done = error.done.join(', ');
+    throw new CommandError(`${explain(error.cause)}\nthe records of these partitions are deleted: ${done}`);
   }
 }
 

@@ -167,12 +167,12 @@ export async function planRecordDeletion(
   return { ...route, ranges, repeated, ...(await unreadOf(cluster, topic, ranges)) };
 }
 
-/** Deletes one range of a plan. Rejects with ApiError, also if its offsets may have other records by now. */
-export function deleteRecords(
+/** Resolves to false if the leader has deleted the records, but has too few in-sync replicas to confirm that. */
+function deleteRange(
   cluster: Cluster,
   plan: ShownTopic,
   { partition, last }: DeletedRange,
-): Promise<void> {
+): Promise<boolean> {
   const { topic, topicId } = plan;
   const shown = { topic, topicId, partitions: plan.partitions.filter((one) => one.partition === partition) };
   return cluster.retry(async () => {
@@ -188,8 +188,43 @@ export function deleteRecords(
     const code = response.topics[0]?.partitions[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
     if (code === changedSincePlan) throw new ChangedSincePlanError(`${topic}-${partition}`);
     if (code === errorCode.POLICY_VIOLATION) throw new PartitionError(code, topic, partition, refusalDetail);
-    if (code === errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
-      throw new PartitionError(code, topic, partition, unconfirmedDetail);
+    if (code === errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND) return false;
     if (code !== errorCode.NONE) throw new PartitionError(code, topic, partition);
+    return true;
   });
+}
+
+/** A deletion cannot be undone, so its failure says how far it came. */
+export class PartlyDeletedError extends KafkaClientError {
+  override readonly name = 'PartlyDeletedError';
+  readonly retriable = false;
+  readonly done: readonly number[];
+
+  constructor(cause: KafkaClientError, done: readonly number[]) {
+    super(cause.message, { cause });
+    this.done = done;
+  }
+}
+
+/**
+ * Deletes ranges of a plan. Rejects with ApiError, also if the offsets may have other records by now, or with PartlyDeletedError.
+ * A partition with too few in-sync replicas does not hold up the others, because a full disk may wait for their space.
+ */
+export async function deleteRecords(
+  cluster: Cluster,
+  plan: ShownTopic,
+  ...ranges: readonly DeletedRange[]
+): Promise<void> {
+  const left = new Set(ranges);
+  try {
+    await cluster.retry(async () => {
+      for (const range of left) if (await deleteRange(cluster, plan, range)) left.delete(range);
+      if (left.size === 0) return;
+      const names = Array.from(left, ({ partition }) => `${plan.topic}-${partition}`);
+      throw new ApiError(errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND, names.join(', '), unconfirmedDetail);
+    });
+  } catch (error) {
+    const done = ranges.filter((range) => !left.has(range)).map(({ partition }) => partition);
+    throw error instanceof KafkaClientError && done.length > 0 ? new PartlyDeletedError(error, done) : error;
+  }
 }

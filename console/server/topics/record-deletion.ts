@@ -3,6 +3,7 @@ import {
   type DeletedRange,
   deleteRecords,
   type DeletionLimit,
+  PartlyDeletedError,
   planRecordDeletion,
   requireUnmirrored,
 } from '../../../client/admin/repair/record-deletion.ts';
@@ -80,18 +81,16 @@ export function recordDeletionRoutes(routes: Routes): void {
         return { partition, first: exact(firstOffset), last: exact(lastOffset) };
       });
       const plan = shownTopicOf(topic, route.topicId, body.ranges);
-      const done: number[] = [];
-      for (const range of ranges) {
-        await deleteRecords(cluster, plan, range).catch((error: unknown) => {
-          if (done.length === 0) throw error;
-          const { status, detail } = problemOf(error, routes.logger, 'POST /topics/:topic/records/delete');
-          throw new HttpError(
-            status,
-            `${detail} The records of these partitions are deleted: ${done.join(', ')}.`,
-          );
-        });
-        done.push(range.partition);
-      }
+      await deleteRecords(cluster, plan, ...ranges).catch((error: unknown) => {
+        if (!(error instanceof PartlyDeletedError)) throw error;
+        const { status, detail } = problemOf(
+          error.cause,
+          routes.logger,
+          'POST /topics/:topic/records/delete',
+        );
+        const done = error.done.join(', ');
+        throw new HttpError(status, `${detail} The records of these partitions are deleted: ${done}.`);
+      });
     },
   });
 }
