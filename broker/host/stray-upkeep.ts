@@ -192,7 +192,9 @@ export class StrayUpkeep {
     const successor = state?.isr.find((one) => one === brokerId || !state.replicas.includes(brokerId));
     const beganAt = clock.monotonic();
     if (successor === undefined || beganAt < (notes.nextReadAt ?? 0)) return false;
-    const isIntact = await (await readBack.load()).isIntact(successor, id, end);
+    // The next pass repeats a failed import.
+    const reader = await readBack.load().catch(() => undefined);
+    const isIntact = (await reader?.isIntact(successor, id, end)) === true;
     if (!isIntact) notes.nextReadAt = beganAt + readPauseFactor * (clock.monotonic() - beganAt);
     return isIntact;
   }

@@ -17,10 +17,12 @@ import type { PartitionsPart } from './partitions.ts';
 export function straysPart(context: BrokerContext, partitions: PartitionsPart): Part {
   const { ports, storage, cluster, config, image, brokerId } = context;
   const { store } = storage;
+  const { disk, directory } = store.context;
   const tasks = context.tasks.child('stray directories');
   const strays = new StrayFolders(store.context);
   /** While it is false, the part makes no call to the disk. */
   let mayHaveStrays = true;
+  let count = 0;
 
   const remove = ({ path, partition }: StrayFolder, reason: string): void => {
     const deleted = markAsDeleted(store.context, { topic: 'stray', partition, directory: path });
@@ -51,29 +53,29 @@ export function straysPart(context: BrokerContext, partitions: PartitionsPart): 
   };
 
   /** It includes old write-ahead logs, and the directories of unknown partitions that still have their names. */
-  const count = (): number => {
+  const recount = (): void => {
     const isUnknown = (name: string): boolean => {
       const folder = storage.strays.includes(name) ? parsePartitionFolder(name) : undefined;
       return folder !== undefined && store.get(folder.topic, folder.partition) === undefined;
     };
-    const entries = ports.disk.list(store.context.directory);
-    return entries.filter(({ name }) => name.endsWith('-stray') || isUnknown(name)).length;
+    const entries = disk.list(directory);
+    count = entries.filter(({ name }) => name.endsWith('-stray') || isUnknown(name)).length;
+    mayHaveStrays = count > 0;
   };
 
-  const onDisk = <Result>(work: () => Result): Result | undefined => {
+  const onDisk = (work: () => void): void => {
     try {
-      return mayHaveStrays ? work() : undefined;
+      if (mayHaveStrays) work();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       ports.logger.warn('the stray directories were not checked', { reason: error.message });
-      return undefined;
     }
   };
 
   return {
     start() {
       store.context.onSetAside = watch;
-      if (onDisk(count) === 0) mayHaveStrays = false;
+      onDisk(recount);
       onDisk(() => removeTopics(cluster.removedTopics));
     },
     onListening() {
@@ -84,6 +86,12 @@ export function straysPart(context: BrokerContext, partitions: PartitionsPart): 
       const deleted = [...topics.deleted.values()].filter((topic) => !isFromSnapshot || isDeleted(topic));
       if (deleted.length > 0) onDisk(() => removeTopics(new Set(deleted.map(({ id }) => id))));
     },
-    observe: (registry) => void registry.observe(storageMetrics.strays, () => [[[], onDisk(count) ?? 0]]),
+    observe(registry) {
+      registry.observe(storageMetrics.strays, () => {
+        // A stalled disk would block the event loop.
+        if (disk.untilResponsive?.() === undefined) onDisk(recount);
+        return [[[], count]];
+      });
+    },
   };
 }

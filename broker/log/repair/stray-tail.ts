@@ -16,7 +16,13 @@ export interface StrayTail {
 
 const noTail: StrayTail = { endOffset: 0, epoch: -1, isCutOff: false };
 
-async function tailOfFile(store: LogStore, path: string, isStopped: () => boolean): Promise<StrayTail> {
+/** No checksum covers the base offset of a batch. One below `firstOffset` counts as damage, or it would hide all earlier segments. */
+async function tailOfFile(
+  store: LogStore,
+  path: string,
+  firstOffset: number,
+  isStopped: () => boolean,
+): Promise<StrayTail> {
   const { disk, crc32c } = store.context;
   const file = disk.open(path, 'read');
   let tail = noTail;
@@ -24,7 +30,7 @@ async function tailOfFile(store: LogStore, path: string, isStopped: () => boolea
     for await (const step of scanPastDamage({
       file: withoutReadErrors((into, position) => file.read(into, position)),
       crc32c,
-      start: { position: 0, offset: 0 },
+      start: { position: 0, offset: firstOffset },
       end: { position: file.size(), offset: Infinity },
     })) {
       if (isStopped()) break;
@@ -50,10 +56,11 @@ export async function readTail(
   const segments = names.filter((name) => /^\d+\.log(\.swap)?$/.test(name)).sort();
   let tail = noTail;
   while (tail.endOffset === 0 && segments.length > 0) {
-    const earlier = await tailOfFile(store, `${folder}/${segments.pop()}`, isStopped);
+    const name = segments.pop()!;
+    const earlier = await tailOfFile(store, `${folder}/${name}`, Number.parseInt(name, 10), isStopped);
     tail = { ...earlier, isCutOff: earlier.isCutOff || tail.isCutOff };
   }
   if (!names.includes(unreplayedName)) return tail;
-  const unreplayed = await tailOfFile(store, `${folder}/${unreplayedName}`, isStopped);
+  const unreplayed = await tailOfFile(store, `${folder}/${unreplayedName}`, 0, isStopped);
   return unreplayed.endOffset > tail.endOffset ? unreplayed : tail;
 }

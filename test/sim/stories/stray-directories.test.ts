@@ -1,6 +1,10 @@
 /** A stray directory is deleted when its records are deleted or verified elsewhere. It stays while it may have the only copy of one. */
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { replaceFile } from '../../../broker/log/files/atomic-file.ts';
+import { segmentName } from '../../../broker/log/segment/segment.ts';
+import { MetricRegistry } from '../../../common/base/metrics.ts';
+import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { keyed } from '../../support/wire/bystanders.ts';
 import { type Actors, frequentSnapshots, scenarioWith } from '../scenario/scenario.ts';
 import { orders, type ScriptedCluster } from '../scenario/scripted-cluster.ts';
@@ -98,6 +102,36 @@ story(
   },
 );
 
+story('a damaged base offset does not hide the earlier segments of a stray directory', async (actors) => {
+  const { cluster, admin } = actors;
+  await begin(actors, [3]);
+  const leaveStray = copyFolder(cluster);
+  await admin.move([2]);
+  await cluster.world.sleep(manyPassesMs);
+  await flipByte(cluster, 2, 'second');
+  await leaveStray(async () => {
+    const { disk } = cluster.machine(3);
+    const path = `${stray}/${segmentName(2)}.log`;
+    await replaceFile(disk, path, disk.readFile(path).fill(0, 0, 8));
+  });
+  await assertLeft(cluster);
+  assert.deepEqual(await cluster.values(2), ['first', 'second', 'third']);
+});
+
+story('the metric counts a stray directory without a call to a stalled disk', async (actors) => {
+  const { cluster } = actors;
+  await loseThird(actors);
+  const registry = new MetricRegistry(1000);
+  cluster.broker(3).observe(registry);
+  const { disk } = cluster.broker(3).storage.store.context;
+  const stall = mock.method(disk as Required<typeof disk>, 'untilResponsive', () => new Promise(() => {}));
+  const list = mock.method(disk, 'list');
+  assert.match([...prometheusText(registry)].join(''), /^caudal_stray_directories 1$/m);
+  assert.equal(list.mock.callCount(), 0);
+  stall.mock.restore();
+  list.mock.restore();
+});
+
 story('the directory of a replaced replica stays until its successor is in the ISR', async (actors) => {
   const { cluster } = actors;
   await begin(actors, [2, 3]);
@@ -187,7 +221,7 @@ for (const [name, replicas] of Object.entries({ 'the same broker': [3], 'another
     await cluster.create('donor', [3]);
     for (const value of ['first', 'second', 'third'])
       await actors.client.at(3).append('donor', [keyed(value)]);
-    const segment = `${'0'.repeat(20)}.log`;
+    const segment = `${segmentName(0)}.log`;
     const { id } = cluster.image.topics.visibleByName.get(orders)!;
     await cluster.stop(3);
     const { disk } = cluster.machine(3);
