@@ -6,7 +6,6 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { segmentName } from '../../../broker/log/segment/segment.ts';
 import { type CaudalPeer, caudalCommand, startCaudal } from '../../support/caudal.ts';
@@ -144,7 +143,7 @@ async function causeIncidents(cluster: CaudalCluster): Promise<void> {
   await cluster.untilReplicated();
   await corrupt(join(two.dataFolder, 'events-0'), 'another person');
   await succeed(one, 'caudal topic verify events');
-  assert.match(await logOf(two), /damaged records are repaired/);
+  await eventually(async () => assert.match(await logOf(two), /damaged records are repaired/));
 }
 
 const page = await readFile(join(import.meta.dirname, '../../../docs/develop/topics.md'), 'utf8');
@@ -167,10 +166,10 @@ async function removeRecords(broker: CaudalPeer, search: MarkerSearch): Promise<
       await client.append('profiles', batchOf([record(null, { key: Buffer.from(marker) })]));
       const prompt = { 'max.compaction.lag.ms': '100', 'delete.retention.ms': '100' };
       assert.equal(await client.alterTopic('profiles', prompt), 0);
-      while ((await search.all()).some((name) => name.includes('/profiles-0/'))) {
+      await eventually(async () => {
         await client.append('profiles', batchOf([record('a later record', { key: Buffer.from('other') })]));
-        await sleep(300);
-      }
+        assert.doesNotMatch((await search.all()).join('\n'), /\/profiles-0\//);
+      });
     }),
   ]);
 }
@@ -203,7 +202,8 @@ async function restart(broker: CaudalPeer): Promise<string[]> {
 
 test('after the steps for the GDPR, no file and no object has the erased record', {
   skip,
-  timeout: 2 * patienceMs,
+  // Each step has a limit of its own. On a busy machine, the starts of about 30 processes add up.
+  timeout: 8 * patienceMs,
 }, async (context) => {
   process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
   const server = await startGarage();
@@ -241,8 +241,10 @@ test('after the steps for the GDPR, no file and no object has the erased record'
     destroyKept(one).then(() => follow(one, 'caudal restore point')),
     destroyKept(standby).then(() => restart(standby)),
   ]);
+  // The directory of the replaced replica goes by itself.
+  await eventually(async () => assert.doesNotMatch((await search.all()).join('\n'), /events-0\.\w+-stray/));
   const byHand: string[] = [];
   for (const broker of cluster.brokers.values()) byHand.push(...(await restart(broker)));
   await eventually(async () => assert.deepEqual(await search.all(), []));
-  assert.deepEqual(byHand.sort(), ['solo-0', 'wal'], 'the directory of the replaced replica goes by itself');
+  assert.deepEqual(byHand.sort(), ['solo-0', 'wal']);
 });
