@@ -39,7 +39,7 @@ function resultText(checks: readonly ReplicaCheck[], listed: readonly ReplicaChe
     `Intact replicas: ${intact} of ${checks.length}. The brokers have read ${readText(checks)}.\n` +
     (countOf(checks, 'damaged') === 0
       ? ''
-      : 'The brokers go on with the repair. If no replica has these offsets, see "Quarantined ranges" in the manual.\n')
+      : 'The brokers go on with the repair. If no replica has these offsets, see "Quarantined ranges" in the runbook.\n')
   );
 }
 
