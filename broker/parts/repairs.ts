@@ -37,7 +37,7 @@ export function repairsPart(
   });
   const unopened = onDemand({
     importCode: () => import('../host/replication/repair/unopened-repairs.ts'),
-    create: ({ healUnopened }) => healUnopened({ brokerId, replicas, calls, tasks, logs: storage }),
+    create: ({ healUnopened }) => healUnopened({ brokerId, replicas, calls, tasks, metadata, logs: storage }),
     stop: () => {},
   });
   const waits = new WeakMap<object, Promise<unknown>>();

@@ -95,7 +95,7 @@ export interface OpenedStore {
   readonly wasClean: boolean;
   /** Folders of partitions that the cluster does not know. Their files stay unchanged. */
   readonly strays: readonly string[];
-  /** Partitions with damaged durable bytes, and the reason. Their files stay unchanged, and they are not served. */
+  /** Partitions with damaged durable bytes, and the reason. They are not served until their repair. */
   readonly damaged: DamagedPartitions;
   readonly replayedBatches: number;
 }

@@ -13,6 +13,7 @@ import {
   batchHeaderBytes,
   batchLastOffset,
   batchLeaderEpoch,
+  batchMagic,
   firstHole,
 } from '../../../common/protocol/record-batch.ts';
 import { emptyBatches } from '../batch/empty-batches.ts';
@@ -97,8 +98,9 @@ async function measure(
 function equalParts(header: Uint8Array, batch: Uint8Array): number {
   const has = (field: (bytes: Uint8Array, at: number) => number): boolean =>
     field(header, 0) === field(batch, 0);
-  return [has(batchLeaderEpoch), has(batchCrc), has(batchBaseOffset) && has(batchBytes)].filter(Boolean)
-    .length;
+  // Zeros look like the first leader epoch.
+  const hasEpoch = has(batchLeaderEpoch) && has(batchMagic);
+  return [hasEpoch, has(batchCrc), has(batchBaseOffset) && has(batchBytes)].filter(Boolean).length;
 }
 
 /** Resolves to false if the source lacks the first damaged batch. Only that one must be whole for the next recovery to get further. */
@@ -150,8 +152,7 @@ async function compactedAt(damage: Damage, source: BatchSource): Promise<Replace
     }
     startOffset = endOffset;
     if (endOffset < end.offset) continue;
-    const ownEpoch = batchLeaderEpoch(await damage.headerAt(start.position), 0);
-    if (leaderEpoch !== ownEpoch && !damage.hasHistory(endOffset - 1, leaderEpoch)) return undefined;
+    if (!damage.hasHistory(endOffset - 1, leaderEpoch)) return undefined;
     return { batches: [...batches, ...filler(damage, next, leaderEpoch)], compactionEnd };
   }
   return undefined;
@@ -162,9 +163,12 @@ async function rewrite(logs: StoreWithDamage, damage: Damage, replacement: Repla
   const { kept, recovery, context, path, file, start, end } = damage;
   const { disk, directory, files } = context;
   const { snapshotAt: _, ...before } = damage.point;
-  const isAtPoint = segmentBaseOffset(path.slice(directory.length + 1), '.log') === before.segment;
+  const baseOffset = segmentBaseOffset(path.slice(directory.length + 1), '.log')!;
+  const isAtPoint = baseOffset === before.segment;
   const point = {
     ...(isAtPoint ? { ...before, position: 0, firstTimestamp: -1, indexed: undefined } : damage.point),
+    // A source that has compacted less brings old records back.
+    cleanedOffset: Math.min(before.cleanedOffset ?? 0, baseOffset),
     compactionEnd: Math.max(before.compactionEnd ?? kept.offset, replacement.compactionEnd),
     ...(before.unprovenEnd !== undefined && { unprovenEnd: kept.offset }),
   };
@@ -200,7 +204,7 @@ async function rewrite(logs: StoreWithDamage, damage: Damage, replacement: Repla
   await disk.syncDirectory(directory);
 }
 
-/** Resolves to false if no source has the batch. */
+/** Resolves to false if no source has the batch, or the disk has no room for a copy of the segment. */
 async function repairBatch(
   logs: StoreWithDamage,
   log: UnopenedLog,
@@ -224,8 +228,9 @@ async function repairBatch(
   // The records are deleted, and only their producers were needed.
   if (isIrreplaceable && damage.end.offset <= log.kept.logStartOffset)
     replacement ??= { batches: filler(damage, batch.offset, 0), compactionEnd: 0 };
-  if (replacement !== undefined) await rewrite(logs, damage, replacement);
-  return replacement !== undefined;
+  if (replacement === undefined || lease.file.size() > logs.store.margin.usableBytes()) return false;
+  await rewrite(logs, damage, replacement);
+  return true;
 }
 
 /** The attempts for one log. */

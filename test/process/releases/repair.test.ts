@@ -1,12 +1,14 @@
-/** During an upgrade, a damaged replica gets its batch from a broker of the release before, which lacks ReadReplica. */
+/** Repairs beside release 0.5.0, which lacks ReadReplica, and does not know the batches that a start saves for a damaged log. */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { eventually } from '../../support/brokers/peer-fixture.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
-import { thisMachine } from '../../support/caudal.ts';
+import { startCaudal, thisMachine } from '../../support/caudal.ts';
+import { caudalFor } from '../../support/package/caudal-command.ts';
 import { skipWithoutCommit } from '../../support/release-commit.ts';
-import { record } from '../../support/wire/batch.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { buildOf, releases } from './releases.ts';
 
@@ -44,4 +46,50 @@ test('a broker of 0.5.0 gives the batch for a repair', { skip }, async (context)
   );
   assert.equal((await reader.readAll('orders')).length, values.length);
   assert.deepEqual(readFileSync(path), intact);
+});
+
+test('after a rollback, 0.5.0 serves no log that lacks its saved batches, and keeps them', {
+  skip,
+}, async (context) => {
+  const broker = await startCaudal({ settings: { 'log.flush.offset.checkpoint.interval.ms': '3600000' } });
+  context.after(() => broker.remove());
+  const today = broker.program;
+  const withClient = async <Result>(use: (client: WireClient) => Promise<Result>): Promise<Result> => {
+    const client = await WireClient.connect(broker.bootstrap);
+    return use(client).finally(() => client.close());
+  };
+  await withClient(async (client) => {
+    await client.createTopic('orders');
+    await client.append('orders', [record('first')]);
+  });
+  await broker.stop();
+  const [path] = globSync(`${broker.dataFolder}/orders-0/*.log`) as [string];
+  const synced = readFileSync(path);
+  await broker.start();
+  await withClient((client) => client.append('orders', [record('second')]));
+  await broker.kill();
+  const assertRefusedBy = async (program: readonly string[]): Promise<void> => {
+    broker.program = program;
+    await broker.start();
+    const answer = await withClient((client) => client.produce('orders', batchOf([record('refused')])));
+    assert.equal(answer.errorCode, errorCode.KAFKA_STORAGE_ERROR);
+    await broker.stop();
+  };
+
+  // Only the write-ahead log has the second record.
+  truncateSync(path, synced.length - 1);
+  await assertRefusedBy(today);
+  // The segment looks whole now, so only the checkpoint can tell that a record is missing.
+  writeFileSync(path, synced);
+  await assertRefusedBy((await buildOf(release.commit)).program);
+
+  const repair = ['repair', 'partition', 'orders-0', '--data-dir', broker.dataFolder, '--execute'];
+  await assertRefusedBy(today);
+  assert.match((await caudalFor(broker.bootstrap)(repair)).stdout, /Lost from this replica: none/);
+  await broker.start();
+  const records = await withClient((client) => client.readAll('orders'));
+  assert.deepEqual(
+    records.map(({ value }) => Buffer.from(value!).toString()),
+    ['first', 'second'],
+  );
 });

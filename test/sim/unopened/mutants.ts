@@ -107,8 +107,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a segment is rewritten with the batches of any leader epoch',
     file: repair,
-    find: 'leaderEpoch !== ownEpoch &&',
-    replace: 'false &&',
+    find: '!damage.hasHistory(endOffset - 1, leaderEpoch)',
+    replace: 'false',
     expects: /a record of another history is served/,
     words: ['staleCopyHasAnotherHistory'],
   },

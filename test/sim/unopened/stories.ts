@@ -17,21 +17,34 @@ const flipAt =
   (batch) =>
     void (batch[position < 0 ? batch.length + position : position]! ^= 0x10);
 const lowerEpoch: Harm = (batch) => void batch.fill(0, 12, 16);
-const harms: readonly Harm[] = [flipAt(-2), flipAt(6), flipAt(11), flipAt(18), (batch) => batch.fill(0)];
+const zerosFrom =
+  (position: number): Harm =>
+  (batch) =>
+    void batch.fill(0, position);
+const harms: readonly Harm[] = [flipAt(-2), flipAt(6), flipAt(11), flipAt(18), zerosFrom(0)];
 
-/** Damages the batch with the offset `held` on the device of a broker that is down. */
-async function damage(cluster: ScriptedCluster, id: number, held: number, harm = harms[0]!): Promise<void> {
-  const { disk } = cluster.machine(id);
+/** Damages the batch with the offset `held` on the device of a broker that is down. The result undoes that. */
+async function damage(
+  cluster: ScriptedCluster,
+  id: number,
+  held: number,
+  harm = harms[0]!,
+): Promise<() => Promise<void>> {
   const path = `${folder}/${segmentName(0)}.log`;
-  const bytes = disk.readFile(path).slice();
+  const bytes = cluster.machine(id).disk.readFile(path).slice();
   let at = 0;
   while (batchLastOffset(bytes, at) < held) at += batchBytes(bytes, at);
-  const batch = bytes.subarray(at, at + batchBytes(bytes, at));
-  harm(batch);
-  const file = disk.open(path, 'write');
-  file.writeSync([batch], at);
-  await file.sync();
-  file.close();
+  const write = async (batch: Uint8Array): Promise<void> => {
+    const file = cluster.machine(id).disk.open(path, 'write');
+    file.writeSync([batch], at);
+    await file.sync();
+    file.close();
+  };
+  const intact = bytes.subarray(at, at + batchBytes(bytes, at));
+  const harmed = intact.slice();
+  harm(harmed);
+  await write(harmed);
+  return () => write(intact);
 }
 
 const checkpoints = (cluster: ScriptedCluster): Promise<unknown> =>
@@ -125,7 +138,7 @@ export async function onlyCopyCannotBeOpened(actors: Actors): Promise<void> {
 export async function headersAreDamaged({ cluster, client, admin }: Actors): Promise<void> {
   await cluster.create(orders, [2]);
   // A restart after a crash raises the leader epoch, so that a damaged one can be lower.
-  const restart = async (harm?: () => Promise<void>): Promise<void> => {
+  const restart = async (harm?: () => Promise<unknown>): Promise<void> => {
     cluster.kill(2);
     await harm?.();
     await cluster.start([2]);
@@ -251,12 +264,16 @@ export async function staleCopyHasAnotherHistory({ cluster, client }: Actors): P
   assert.equal(await client.write(2, 'v1', { key: 'k', timestamp: 1 }), 1);
   await cluster.world.sleep(100);
   cluster.cutPower(2);
-  await damage(cluster, 2, 1);
-  await cluster.start([2, 3]);
-  await cluster.world.sleep(5_000);
-  assert.equal(await client.read(2), 'KAFKA_STORAGE_ERROR', 'a record of another history is served');
-  await cluster.stop(2);
-  await damage(cluster, 2, 1);
+  await cluster.start([3]);
+  // Zeros look like the leader epoch of the stale copy.
+  for (const harm of [harms[0]!, zerosFrom(12), zerosFrom(0)]) {
+    const undo = await damage(cluster, 2, 1, harm);
+    await cluster.start([2]);
+    await cluster.world.sleep(3_000);
+    assert.equal(await client.read(2), 'KAFKA_STORAGE_ERROR', 'a record of another history is served');
+    await cluster.stop(2);
+    await undo();
+  }
   await cluster.start([2]);
   await cluster.untilWhole();
   assert.deepEqual(await client.read(2), ['v0', 'v1']);
@@ -292,6 +309,75 @@ export async function sourceHasCompacted(actors: Actors): Promise<void> {
   await compactOnSource(actors);
   await actors.cluster.start([2, 3]);
   await assertCompactedHeals(actors);
+}
+
+/** The start lacks the producer snapshots, so it scans a segment that only broker 2 has compacted. */
+export async function sourceHasNotCompacted(actors: Actors): Promise<void> {
+  const { cluster, client, admin } = actors;
+  await cluster.create(orders, [2, 3], { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' });
+  for (const value of values) await client.write(2, value, { key: 'same' });
+  await client.write(2, 'last', { sequence: 0, key: 'same' });
+  cluster.log(2).roll();
+  await cluster.until(() => cluster.log(2).cleanedOffset === values.length + 1);
+  await cluster.stop(3);
+  await cluster.stop(2);
+  const { disk } = cluster.machine(2);
+  for (const { name } of disk.list(folder)) if (name.endsWith('.snapshot')) disk.remove(`${folder}/${name}`);
+  await damage(cluster, 2, 0, zerosFrom(0));
+  await cluster.start([2, 3]);
+  await untilOpen(cluster);
+  assert.ok(cluster.warnings.includes('2: damaged records are repaired'));
+  await cluster.until(() => cluster.log(2).cleanedOffset === values.length + 1);
+  assert.deepEqual(await client.read(2), ['last'], 'replaced records stay');
+  await admin.move([2]);
+}
+
+export async function diskHasNoRoomForRewrite(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  await compactOnSource(actors);
+  await cluster.start([2]);
+  const { margin } = cluster.broker(2).storage.store;
+  const { usableBytes } = margin;
+  margin.usableBytes = () => 100;
+  await cluster.start([3]);
+  await cluster.world.sleep(3_000);
+  assert.equal(cluster.broker(2).storage.damaged.size, 1, 'the copy takes the last bytes of the disk');
+  margin.usableBytes = usableBytes;
+  await assertCompactedHeals(actors);
+}
+
+export async function partitionHasMovedAway(actors: Actors): Promise<void> {
+  const { cluster, client, admin } = actors;
+  await cluster.create(orders, [2, 3]);
+  await writeValues(actors, 2);
+  cluster.kill(3);
+  await damage(cluster, 3, 2);
+  await admin.move([2]);
+  await cluster.start([3]);
+  await untilOpen(cluster);
+  await admin.deleteTopic();
+  await cluster.create(orders, [3]);
+  await cluster.until(() => cluster.replica(3)?.leader !== undefined);
+  assert.deepEqual(await client.read(3), [], 'a new topic has the records of a deleted one');
+}
+
+export async function settingChangesDuringRepair(actors: Actors): Promise<void> {
+  const { cluster, admin } = actors;
+  await leaveOneInSync(actors);
+  await damage(cluster, 2, 2);
+  await cluster.start([2]);
+  const { checkpointer } = cluster.broker(2).storage;
+  const run = checkpointer.run.bind(checkpointer);
+  checkpointer.run = async () => {
+    await admin.set('topic', 'retention.ms', -1);
+    await cluster.world.sleep(500);
+    return run();
+  };
+  await cluster.start([3]);
+  await untilOpen(cluster);
+  checkpointer.run = run;
+  await assertHeals(actors);
+  assert.equal(cluster.log(2).config.retentionMs, -1, 'the log has its former settings');
 }
 
 export async function damagedRecordsAreDeleted(actors: Actors): Promise<void> {

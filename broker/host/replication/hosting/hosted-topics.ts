@@ -106,26 +106,26 @@ export class HostedTopics {
   /**
    * Drops the logs that have left this broker while it was down. Of removed topics and partitions, the store has opened only those whose
    * records may have to be kept (`../../partition-logs.ts`).
-   *
-   * A move begins a leader epoch. Without a newer one, the log stays: after a recovery of the quorum, the metadata may be older than the log.
    */
   #dropLeftovers(metadata: MetadataImage): void {
-    const { store, peers, damaged, brokerId } = this.#options;
+    const { store, damaged } = this.#options;
     damaged.removeIf(
       ({ topicId, partition }) => this.#byId.get(topicId)?.image.partitions[partition] === undefined,
     );
-    for (const stored of store.partitions()) {
-      const { topicId, partition, epochs, logEndOffset } = stored.log;
-      const topic = this.#byId.get(topicId);
-      const image = topic?.image.partitions[partition];
-      const isElsewhere = peers !== undefined && image !== undefined && !image.replicas.includes(brokerId);
-      const hasMoved = isElsewhere
-        ? hasLaterEpoch(metadata, image, epochs.epochFor(logEndOffset) ?? -1)
-        : 'no';
-      if (topic === undefined) store.drop(stored, 'topic-replaced');
-      else if (image === undefined || hasMoved !== 'no')
-        this.#leave(topic, partition, new Replica(stored), hasMoved === 'perhaps');
-    }
+    for (const stored of store.partitions()) this.#dropIfLeftOver(stored, metadata);
+  }
+
+  /** A move begins a leader epoch. Without a newer one, the log stays: after a recovery of the quorum, the metadata may be older than the log. */
+  #dropIfLeftOver(stored: StoredPartition, metadata: MetadataImage): void {
+    const { store, peers, brokerId } = this.#options;
+    const { topicId, partition, epochs, logEndOffset } = stored.log;
+    const topic = this.#byId.get(topicId);
+    const image = topic?.image.partitions[partition];
+    const isElsewhere = peers !== undefined && image !== undefined && !image.replicas.includes(brokerId);
+    const hasMoved = isElsewhere ? hasLaterEpoch(metadata, image, epochs.epochFor(logEndOffset) ?? -1) : 'no';
+    if (topic === undefined) store.drop(stored, 'topic-replaced');
+    else if (image === undefined || hasMoved !== 'no')
+      this.#leave(topic, partition, new Replica(stored), hasMoved === 'perhaps');
   }
 
   apply(delta: MetadataDelta): void {
@@ -294,9 +294,15 @@ export class HostedTopics {
   }
 
   /** Gives a repaired log its role. A log that is still damaged is replaced, if the cluster does not need it. Call it once `isRegistered`. */
-  afterRepair(topic: HostedTopic, index: number): void {
+  afterRepair(topic: HostedTopic, index: number, metadata: MetadataImage): void {
     if (this.#byId.get(topic.id) !== topic) return;
-    const { damaged, logger } = this.#options;
+    const { store, damaged, logger } = this.#options;
+    const opened = store.byTopicId(topic.id, index);
+    // The settings and the replicas of the partition may have changed while its log was closed.
+    if (opened !== undefined) {
+      store.configure(opened, topic.config);
+      this.#dropIfLeftOver(opened, metadata);
+    }
     const identity = { topic: topic.name, topicId: topic.id, partition: index };
     if (this.damageOf(topic, index) === 'replaceable' && damaged.replace(identity))
       logger.warn('a damaged replica is copied again', { partition: `${topic.name}-${index}` });

@@ -4,6 +4,7 @@
 import { backoffMs } from '../../../../common/base/backoff.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { RecoveryPoint } from '../../../log/files/recovery-checkpoint.ts';
 import type { StoreWithDamage } from '../../../log/recovery/late-opening.ts';
 import { UnopenedRepair } from '../../../log/repair/unopened-repair.ts';
@@ -12,6 +13,7 @@ import { replicaSources, type SourceOptions } from './replica-reads.ts';
 export interface UnopenedOptions extends SourceOptions {
   readonly tasks: Tasks;
   readonly logs: StoreWithDamage;
+  readonly metadata: { image(): MetadataImage };
 }
 
 interface Attempts {
@@ -47,7 +49,7 @@ export function healUnopened(options: UnopenedOptions): void {
       });
       attempts.dueAt = clock.monotonic() + backoffMs(attempts.failures++, passMs, retryMsMax);
     }
-    if (!tasks.isStopped) hosted.afterRepair(topic, partition);
+    if (!tasks.isStopped) hosted.afterRepair(topic, partition, options.metadata.image());
   };
   tasks.repeat(0, async () => {
     await processInParallel([...logs.checkpointer.kept.values()], () => logsAtOnceMax, heal);
