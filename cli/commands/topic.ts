@@ -16,7 +16,7 @@ import {
   type ClusterVerbOptions as Common,
   withCluster,
 } from './client-options.ts';
-import { collect, collectSettings, parseInteger, parseTime } from './parsers.ts';
+import { collect, collectSettings, parseDurationMs, parseInteger, parseTime } from './parsers.ts';
 
 const partitionsMax = 100_000;
 const replicationFactorMax = 32_767;
@@ -252,11 +252,10 @@ Exit codes:
 function verifyVerb(): Command {
   return verb('verify', 'read all replicas of a topic from the disks now, and repair damage')
     .argument('<name>', 'name of the topic')
-    .option(
-      '--repair-wait <seconds>',
-      'how long to wait for the repair of a damaged range',
-      parseInteger({ min: 0, max: 86_400 }),
-      60,
+    .addOption(
+      new Option('--repair-wait <duration>', 'how long to wait for the repair of a damaged range')
+        .default(60_000, '60s')
+        .argParser(parseDurationMs),
     )
     .addHelpText('after', verifyExitCodes)
     .action(async (name: string, options: Common & VerifyOptions) => {

@@ -8,6 +8,7 @@ import { table } from '../terminal/table.ts';
 
 export interface VerifyOptions {
   /** Seconds. */
+  /** Milliseconds. */
   readonly repairWait: number;
   readonly output: OutputForm;
 }
@@ -48,7 +49,7 @@ export async function verifyCommand(cluster: Cluster, name: string, options: Ver
   if (topic === undefined) throw error;
   const progress = startProgress({ sharesTerminal: false });
   const checks = await verifyTopic(cluster, topic, {
-    repairWaitMs: options.repairWait * 1_000,
+    repairWaitMs: options.repairWait,
     onProgress: (all) => progress.update(() => progressText(all)),
   }).finally(() => progress.end());
   let result: keyof typeof exitCodes = countOf(checks, 'unchecked') > 0 ? 'incomplete' : 'intact';

@@ -145,6 +145,8 @@ const ownBrokerConfigs = [
   'log.message.downconversion.enable',
   'log.flush.mode',
   'caudal.verification.trust.ms',
+  'caudal.scrub.bytes.per.second',
+  'caudal.scrub.period.ms',
   'log.wal.file.bytes',
   'log.wal.bypass.bytes',
   'admin.listener',

@@ -146,7 +146,7 @@ scenario('Quarantined ranges', async (page) => {
   assert.equal(await succeed(broker, `${consume} --exit`), 'last\n');
   await page.run(broker, deleteRecords, words);
   assert.deepEqual(await valuesOf(broker, 'bad'), ['last']);
-  await eventually(async () => page.sees(await logOf(broker), 'damaged records are repaired'));
+  await eventually(async () => page.sees(await logOf(broker), 'damaged bytes of deleted records are gone'));
   assert.doesNotMatch(
     await succeed(broker, 'caudal check metrics'),
     /^caudal_quarantined_ranges\{topic="bad"/m,

@@ -42,7 +42,7 @@ test('a check repairs what another replica has, and reports the rest', async (co
   assert.match(await (await fetch(`http://${admin}/metrics`)).text(), /^caudal_repaired_ranges_total 1$/m);
 
   for (const broker of brokers) damage(broker, 'second');
-  const damaged = await caudal('topic verify orders --repair-wait 0 -o json'.split(' '));
+  const damaged = await caudal('topic verify orders --repair-wait 1ms -o json'.split(' '));
   assert.equal(damaged.code, 3);
   const replica = { state: 'damaged', damage: [{ startOffset: 1, endOffset: 2, isRepaired: false }] };
   assert.partialDeepStrictEqual(JSON.parse(damaged.stdout), {

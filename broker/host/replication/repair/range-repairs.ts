@@ -118,9 +118,11 @@ export class RangeRepairs {
     const isAborted = (): boolean => stored.log.closed || tasks.isStopped || store.state === 'offline';
     const pacer = new Pacer({ clock, budget, pause: (ms) => tasks.sleep(ms), bytesPerSecond, isAborted });
     const onRepaired = ({ start, end, reason }: DamagedRange): void => {
+      const fields = { log: stored.log.name, firstOffset: start.offset, lastOffset: end.offset - 1, reason };
+      if (end.offset <= stored.log.logStartOffset)
+        return logger.warn('damaged bytes of deleted records are gone', fields);
       statistics.repairedRanges++;
-      const offsets = { firstOffset: start.offset, lastOffset: end.offset - 1 };
-      logger.warn('damaged records are repaired', { log: stored.log.name, ...offsets, reason });
+      logger.warn('damaged records are repaired', fields);
     };
     return { store, stored, segment, sources, pacer, checkpoint, onRepaired };
   }
