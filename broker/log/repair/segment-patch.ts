@@ -54,12 +54,16 @@ async function formerBatches(
   { stored, segment }: SegmentRepair,
   answer: IntactBatches,
   start: FileMark,
-  endPosition: number,
+  end: FileMark,
 ): Promise<Uint8Array[]> {
+  // Such a source cannot serve a swap. Other records of the same offsets would not have the same size.
+  const bytes = answer.batches.reduce((sum, { length }) => sum + length, 0);
+  if (answer.compactionEnd === unknownCompaction && start.position + bytes === end.position)
+    return [...answer.batches];
   const batches: Uint8Array[] = [];
   let { position, offset } = start;
   for (const batch of answer.batches) {
-    if (batchBaseOffset(batch, 0) !== offset || position + batch.length > endPosition) break;
+    if (batchBaseOffset(batch, 0) !== offset || position + batch.length > end.position) break;
     batches.push(batch);
     position += batch.length;
     offset = batchLastOffset(batch, 0) + 1;
@@ -89,7 +93,7 @@ async function patchStart(
     const answer = await source(wanted);
     requireSame();
     if (answer === undefined) continue;
-    const batches = await formerBatches(repair, acceptedPart(stored.log, answer, room), start, end.position);
+    const batches = await formerBatches(repair, acceptedPart(stored.log, answer, room), start, end);
     requireSame();
     if (batches.length === 0) continue;
     const header = await ownBytes(segment, start.position, batchHeaderBytes);

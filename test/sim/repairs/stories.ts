@@ -290,7 +290,7 @@ story(
   },
 );
 
-story('a source that may be outdated gives only a batch with the same checksum', async () => {
+story('a source that may be outdated gives only batches with the same checksum or size', async () => {
   const replica = await replicaOf(table);
   const source = await replicaOf(table);
   const outdated: BatchSource = async (wanted) => ({
@@ -302,6 +302,8 @@ story('a source that may be outdated gives only a batch with the same checksum',
     damage(replica, position);
     assert.equal(await repair(replica, outdated), 'in place', 'the repair has failed');
   }
+  damage(replica, 0, 30, zero);
+  assert.equal(await repair(replica, outdated), 'in place', 'the repair has failed');
   damage(replica, positionOf(replica, 1) + 65);
   assert.equal(await repair(replica, outdated), 'not repaired', 'a wrong batch is taken');
 });
