@@ -115,7 +115,7 @@ export async function divergedFollower(actors: Actors): Promise<void> {
   assert.deepEqual(await cluster.values(2), ['first', 'second']);
 }
 
-/** Broker 2 is outside the ISR when it meets the damage, and cannot reach the controller. So it cannot know that it is still outside. */
+/** Broker 2 is outside the ISR when it meets the damage, and cannot reach the controller. Its repair needs only the leader. */
 export async function damagedDivergence(actors: Actors): Promise<void> {
   const { cluster } = actors;
   await replaceLeader(actors);
@@ -130,7 +130,8 @@ export async function damagedDivergence(actors: Actors): Promise<void> {
   cluster.heal();
   cluster.cut(1, 2);
   await cluster.world.sleep(5_000);
-  assert.equal(cluster.log(2).logEndOffset, 2, 'a damaged follower keeps its log until a new epoch');
+  assert.equal(cluster.log(2).active, active, 'a damaged follower keeps its log');
+  assert.deepEqual(await cluster.values(2), ['first']);
   cluster.heal();
   await cluster.untilWhole();
   assert.deepEqual(await cluster.values(2), ['first']);

@@ -31,7 +31,7 @@ export const stories: Readonly<Record<string, Story>> = {
   'the high watermark does not pass a member of the ELR': replicas.eligibleFollower,
   'a late response of a replaced leader is ignored': replicas.lateResponse,
   'the fetch of a follower with a diverged log commits nothing': replicas.divergedFollower,
-  'a follower that meets damage when it truncates its log is copied again': replicas.damagedDivergence,
+  'a follower that meets damage when it truncates its log repairs it': replicas.damagedDivergence,
   'a restarted leader does not continue its old leader epoch': replicas.restartOfAll,
   'a replica without the committed records does not lead': replicas.outdatedSurvivor,
   'a commit of offsets waits for all members of the ISR': replicas.commitWithoutFollower,

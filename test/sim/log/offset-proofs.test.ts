@@ -146,7 +146,13 @@ test('a proof does not judge the same batch at another offset of a later leader'
   const fixture = await withGaps();
   claim(fixture, 0, 2);
   const lastByteOfEpoch = 15;
-  fixture.disk.open(fixture.log.segments[0]!.logPath, 'write').writeSync([Uint8Array.of(1)], lastByteOfEpoch);
+  const file = fixture.disk.open(fixture.log.segments[0]!.logPath, 'write');
+  let position = 0;
+  for (const { length } of fixture.batches()) {
+    file.writeSync([Uint8Array.of(1)], position + lastByteOfEpoch);
+    position += length;
+  }
+  fixture.log.epochs.assign(1 as LeaderEpoch, 0 as Offset);
   assert.equal(offsetAfter(await fixture.cold(0)), 49);
 });
 
