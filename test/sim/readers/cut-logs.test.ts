@@ -187,6 +187,8 @@ scenario(
     // Without a checkpoint, the returning replica would not know that its records were committed.
     await actors.cluster.world.sleep(62_000);
     await electOther(actors);
+    // A consumer first fetches its offset. A commit before that could be one from before the election.
+    assert.deepEqual(await group.offsets(), [2]);
     await writeRecords(actors, 2);
     await group.commit(4);
     assert.deepEqual(await group.offsets(), [4]);
