@@ -99,7 +99,7 @@ export function checkState(modelled: ModelledLog, count: (name: string) => void)
   assert.equal(log.logEndOffset, plain.end, `the log ends at ${log.logEndOffset}, not at ${plain.end}`);
   assert.ok(log.logStartOffset >= plain.startMin, `deleted records return below ${plain.startMin}`);
   assert.ok(plain.acknowledgedEnd <= plain.end, `offsets beyond the end ${plain.end} are acknowledged`);
-  assert.equal(log.quarantined.size, 0, log.quarantined.positions[0]?.error);
+  assert.equal(log.quarantined.size, 0, `${log.name} has a quarantined position`);
   for (const { baseOffset, nextOffset, leaderEpoch } of plain.batches) {
     if (nextOffset <= log.logStartOffset) continue;
     const epoch = log.epochs.epochFor(Math.max(baseOffset, log.logStartOffset) as Offset);

@@ -222,8 +222,12 @@ export async function jsonOffers(broker: CaudalPeer, commands: Offers): Promise<
   // The status names the busiest partitions only after recent traffic.
   await samples.run('produce', 'orders');
   await samples.take('cluster status');
+  // The plan then has a note, however old the broker is.
+  if (samples.has('cluster rebalance'))
+    await samples.run('topic alter', 'orders --config caudal.balance.enable=false');
   await samples.take('cluster rebalance');
   await samples.take('topic move', 'orders 0 --to 1');
+  await samples.take('topic verify', 'orders');
   await samples.take('feature set', 'group.version 1');
   await samples.take('broker undrain', '1');
   await samples.take('broker undemote', '1');
