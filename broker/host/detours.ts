@@ -44,7 +44,6 @@ export const relayedApis: ReadonlySet<string> = new Set([
   'SavePartitions',
   'SurveyFold',
   'SurveyMirror',
-  'VerifyReplica',
   'WriteShareGroupState',
   'WriteTxnMarkers',
 ]);

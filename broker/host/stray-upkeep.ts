@@ -103,8 +103,10 @@ export class StrayUpkeep {
     if (
       topicId === undefined &&
       store.context.disk.list(folder.path).every(({ name }) => name === partitionMetadataName)
-    )
-      return void remove(folder, 'it has no records');
+    ) {
+      remove(folder, 'it has no records');
+      return undefined;
+    }
     const topic = topicId === undefined ? undefined : storedTopic(image().topics, topicId);
     if (topic === undefined) return 'the cluster does not know its topic';
     if (isRetired(topic, partition) && nameToOpen(image(), topic.id, partition) === undefined) {

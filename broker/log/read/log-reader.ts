@@ -264,7 +264,6 @@ async function readSegment(
       if (end > span.start) {
         keep = true;
         const parts = [chunk.bytes.subarray(span.start, end)];
-        correctEpochs(log, segment, parts[0]!, position + span.start);
         const place = { segment, position: position + end, truncations };
         return { parts, bytes: end - span.start, chunks: [chunk], end: place };
       }
@@ -387,6 +386,9 @@ async function readSegments(
     const segment = log.segments[log.segmentIndexFor(from)]!;
     const read = segment.size > 0 && hasOffsetProof(segment) ? readProven : readSegment;
     const result = segment.size > 0 ? await read(segment, log, range, dependencies) : undefined;
+    // After the proof, which knows a batch by its stored epoch. A wrong base offset would give it another one.
+    if (result?.end !== undefined)
+      correctEpochs(log, segment, result.parts[0]!, result.end.position - result.bytes);
     if (result !== undefined) return result;
     if (log.closed) return nothingRead;
     if (segment.removed) {

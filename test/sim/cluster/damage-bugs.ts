@@ -51,8 +51,8 @@ export const damageBugs: readonly PlantedBug[] = [
   {
     name: 'the directory of a log that could not be created stays',
     file: 'broker/host/stray-upkeep.ts',
-    find: "return void remove(folder, 'it has no records');",
-    replace: 'return;',
+    find: "remove(folder, 'it has no records');",
+    replace: '',
     expects: /the directories that were set aside are deleted/,
     seed: 74,
   },

@@ -337,7 +337,7 @@ export async function diskHasNoRoomForRewrite(actors: Actors): Promise<void> {
   await compactOnSource(actors);
   await cluster.start([2]);
   const { margin } = cluster.broker(2).storage.store;
-  const { usableBytes } = margin;
+  const usableBytes = margin.usableBytes.bind(margin);
   margin.usableBytes = () => 100;
   await cluster.start([3]);
   await cluster.world.sleep(3_000);
