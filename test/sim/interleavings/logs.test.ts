@@ -167,7 +167,12 @@ scenario(
     cluster.cut(2, 3);
     await client.write(2, 'lost', { acks: 1 });
     await admin.move([3]);
+    // The old copy stays until broker 3 has told that it has read the last replica back.
+    await cluster.world.sleep(5_000);
+    assert.deepEqual(cluster.folders(2), ['orders-0']);
+    cluster.heal();
     await cluster.until(() => cluster.folders(2).join() === 'orders-0 delete');
+    cluster.cut(2, 3);
     await admin.beginMove([3, 2]);
     await cluster.until(() => cluster.replica(2) !== undefined);
     cluster.cutPower(2);
