@@ -1,6 +1,6 @@
 /**
  * The network of a test cluster: a network namespace with a bridge for its nodes, connected to this machine by one pair of virtual
- * interfaces. Only that pair and one route are added to the network of this machine. Both disappear with the namespace, which ends
+ * interfaces. Only that pair and two routes are added to the network of this machine. They disappear with the namespace, which ends
  * with this process, even if it is killed. Several sites can exist at once. Each one uses a free second octet K of 10.0.0.0/8:
  *
  *   10.K.0.N     node N            10.K.0.254   the control plane and DNS
@@ -83,6 +83,8 @@ export class ClusterNetwork {
       '-qw',
       'net.ipv4.ip_forward=1',
       'net.ipv4.conf.all.rp_filter=0',
+      // The ARP requests of this machine may have any of its addresses.
+      'net.ipv4.conf.outside.rp_filter=0',
       fewOrphanRetries,
     );
   }
@@ -122,7 +124,12 @@ async function namespaceOf(process: string): Promise<string> {
   return (await run('readlink', [`/proc/${process}/ns/net`])).stdout.toString();
 }
 
-/** Creates the pair of interfaces. The name contains the octet and can exist only once, so a success reserves the octet. */
+/**
+ * Creates the pair of interfaces. The name contains the octet and can exist only once, so a success reserves the octet.
+ *
+ * The interface of this machine gets a local route, and no address. When an address comes or goes, Chromium fails its waiting requests
+ * with ERR_NETWORK_CHANGED, also those to loopback. The tests of the console run at the same time.
+ */
 async function linkToThisMachine(pid: number): Promise<number> {
   for (let octet = octets.first; octet <= octets.last; octet++) {
     const range = `10.${octet}.0.0/16`;
@@ -134,9 +141,16 @@ async function linkToThisMachine(pid: number): Promise<number> {
     }
     // The owner of the interface, for `removeOrphanedLinks`.
     await mustRun('ip', ['link', 'set', link, 'alias', String(process.pid)], runOptions);
-    await mustRun('ip', ['addr', 'add', `10.${octet}.255.1/30`, 'dev', link], runOptions);
+    // Without IPv6 in the kernel, this fails and is not needed.
+    await run('ip', ['link', 'set', link, 'addrgenmode', 'none'], runOptions);
     await mustRun('ip', ['link', 'set', link, 'up'], runOptions);
-    await mustRun('ip', ['route', 'add', range, 'via', `10.${octet}.255.2`], runOptions);
+    const [here, there] = [`10.${octet}.255.1`, `10.${octet}.255.2`];
+    await mustRun('ip', ['route', 'add', 'local', here, 'dev', link], runOptions);
+    await mustRun(
+      'ip',
+      ['route', 'add', range, 'via', there, 'dev', link, 'onlink', 'src', here],
+      runOptions,
+    );
     return octet;
   }
   throw new Error('every network between 10.200.0.0/16 and 10.249.0.0/16 is in use');

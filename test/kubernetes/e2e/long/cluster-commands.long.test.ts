@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, afterEach, test } from 'node:test';
@@ -61,7 +60,7 @@ function commandLine(pid: string): string {
   }
 }
 
-const links = (): string[] => Object.keys(networkInterfaces()).filter((name) => name.startsWith('caudal-'));
+const links = (): string[] => readdirSync('/sys/class/net').filter((name) => name.startsWith('caudal-'));
 
 test('commands cut and restore the power of a node, and stop the cluster', { skip }, async () => {
   const kubeconfig = await start();
