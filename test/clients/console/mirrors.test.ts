@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Locator, Page } from 'playwright-core';
 
 import { createAcls } from '../../../client/admin/acls.ts';
@@ -67,9 +68,8 @@ const clientOf = async ({ bootstrap }: CaudalPeer, user: string): Promise<Cluste
   });
 const there = new ClusterClient(await clientOf(source, 'copier'));
 const admin = await clientOf(target, 'admin');
-const joiner = await clientOf(target, 'admin');
 after(async () => {
-  for (const client of [there.cluster, admin, joiner]) client.close();
+  for (const client of [there.cluster, admin]) client.close();
   await browser.close();
   await Promise.all([api.stop(), readOnly.stop()]).finally(() =>
     Promise.all([source.remove(), target.remove(), removeFolder(folder)]),
@@ -212,16 +212,23 @@ test('the rights of the person and the read-only mode decide, and a wrong list o
 
 test('a group that waits says why, on its own page and on that of the mirror', async (context) => {
   await untilPasses(async () => assert.equal(await joinGroup(there.cluster), 0));
-  // The member asks again and again, as a consumer does. Closing its client ends that.
-  const joining = untilPasses(async () => assert.equal(await joinGroup(joiner).catch(() => 0), 0));
-  const page = await open(context, 'mirrors/old');
-  const row = rowOf(page, 'Groups', oddGroup);
-  await see(row, 'The group has 1 member in the source cluster');
-  await row.getByRole('link').click();
-  await see(page, 'Members wait to join this group');
-  await see(page, 'Mirror old: The group has 1 member in the source cluster');
-  joiner.close();
-  await joining;
+  let isOver = false;
+  // The member asks again and again, as a consumer does. A time limit of its own would hide the failure of a page.
+  const keepJoining = async (): Promise<void> => {
+    while (!isOver) {
+      assert.notEqual(await joinGroup(admin), 0, 'the member is held back');
+      await sleep(20);
+    }
+  };
+  const readPages = async (): Promise<void> => {
+    const page = await open(context, 'mirrors/old');
+    const row = rowOf(page, 'Groups', oddGroup);
+    await see(row, 'The group has 1 member in the source cluster');
+    await row.getByRole('link').click();
+    await see(page, 'Members wait to join this group');
+    await see(page, 'Mirror old: The group has 1 member in the source cluster');
+  };
+  await Promise.all([keepJoining(), readPages().finally(() => (isOver = true))]);
 });
 
 test('chosen topics are paused, resumed and promoted, each after its plan', async (context) => {
