@@ -10,6 +10,7 @@ import { scanBatches, type ScannedBatch } from '../segment/batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import { storedBytesMax, withPayload } from '../batch/decompressed-payload.ts';
 import type { PartitionLog } from '../partition-log.ts';
+import { GapChecks } from '../segment/gap-checks.ts';
 import { proofOfScan } from '../segment/proof-checks.ts';
 import type { Segment } from '../segment/segment.ts';
 import { ReadAhead } from '../read/read-ahead.ts';
@@ -51,6 +52,7 @@ export async function* batchesIn(
     minOffset: segment.baseOffset,
     boundaries: [segment.nextOffset],
     provenEnd: proofOfScan(segment),
+    gaps: new GapChecks(segment, lease.file),
     bufferBytes: readBytes,
     isWhole: true,
   });

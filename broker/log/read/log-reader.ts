@@ -11,6 +11,7 @@ import {
   batchCrc,
   batchHeaderBytes,
   batchLastOffset,
+  batchLastOffsetDelta,
   batchMagic,
   batchRecordsCount,
   crcStart,
@@ -20,8 +21,15 @@ import {
 import { CorruptLogError } from '../corrupt-log.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { areIntact, isFollowedByHeader, type ScanOptions, trustedLengthMax } from '../segment/batch-scan.ts';
+import {
+  areIntact,
+  type HeldBytes,
+  isFollowedByHeader,
+  type ScanOptions,
+  trustedLengthMax,
+} from '../segment/batch-scan.ts';
 import { correctEpochs } from '../segment/epoch-checks.ts';
+import { GapChecks } from '../segment/gap-checks.ts';
 import type { IndexEntry } from '../segment/index-file.ts';
 import { hasOffsetProof, provenEnd } from '../segment/proof-checks.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -167,6 +175,26 @@ function confirmedEnd(bytes: Uint8Array, end: number, offset: number, room: numb
   return confirmed;
 }
 
+/** Returns the starts of the batches before `end` that follow a gap. `offset` is the expected start of `bytes`. */
+function gapsIn(bytes: Uint8Array, end: number, offset: number): number[] {
+  const starts: number[] = [];
+  for (let at = 0, expected = offset; at < end; at += batchBytes(bytes, at)) {
+    if (batchBaseOffset(bytes, at) > expected) starts.push(at);
+    expected = batchLastOffset(bytes, at) + 1;
+  }
+  return starts;
+}
+
+/** Returns the first of `starts` whose gap may be a raised base offset. They count from the first of the `held` bytes. */
+async function firstFalseGap(
+  gaps: GapChecks,
+  held: HeldBytes,
+  starts: readonly number[],
+): Promise<number | undefined> {
+  for (const at of starts) if (!(await gaps.isRealBefore(held.position + at, held))) return at;
+  return undefined;
+}
+
 /** True if the first batch of `bytes` overlaps the skipped ones, which end at `minOffset`. */
 const isBelow = (bytes: Uint8Array, have: number, minOffset: number): boolean =>
   isBatch(bytes, 0, have) && batchBaseOffset(bytes, 0) < minOffset;
@@ -189,6 +217,10 @@ function checksumError(segment: Segment, position: number, bytes: Uint8Array): C
 /** True if `bytes` begin with a batch at which a reader of `entry` may begin. */
 const fitsEntry = (bytes: Uint8Array, have: number, entry: IndexEntry): boolean =>
   isBatch(bytes, 0, have) && batchBaseOffset(bytes, 0) <= entry.offset;
+
+/** The highest base offset that the first batch of `bytes` can have without a gap. An entry has the last offset of its batch. */
+const firstOffsetAt = (entry: IndexEntry | undefined, segment: Segment, bytes: Uint8Array): number =>
+  entry === undefined ? segment.baseOffset : entry.offset - batchLastOffsetDelta(bytes, 0);
 
 /**
  * A damaged header can hide the requested batch. So a gap at `offset` is real only if the batches before
@@ -252,7 +284,16 @@ async function readSegment(
       const sound = isBelow(chunk.bytes, have, skipped) ? 0 : soundEnd(chunk.bytes, have, segment, room);
       const selected = selectBatches(chunk.bytes, 0, sound, range);
       const span = verified(chunk.bytes, selected, crc32c);
-      const end = confirmedEnd(chunk.bytes.subarray(0, have), span.end, range.offset, room);
+      const bytes = chunk.bytes.subarray(0, have);
+      let end = confirmedEnd(bytes, span.end, range.offset, room);
+      const gapStarts = gapsIn(bytes, end, skipped || firstOffsetAt(entry, segment, bytes));
+      if (gapStarts.length > 0 && end > span.start) {
+        end =
+          (await firstFalseGap(new GapChecks(segment, lease.file), { bytes, position }, gapStarts)) ?? end;
+        if (segment.truncations !== truncations || segment.removed) return await again();
+        if (end <= span.start)
+          throw new CorruptLogError(segment.logPath, position + end, 'a base offset is wrong');
+      }
       const afterSkipped = span.start === room ? segment.nextOffset : range.offset;
       const firstOffset = end > span.start ? batchBaseOffset(chunk.bytes, span.start) : afterSkipped;
       if (firstOffset > range.offset) {
@@ -338,6 +379,9 @@ export async function readWholeBatches(
     const intact = verified(chunk.bytes, selectBatches(chunk.bytes, 0, sound, everything), crc32c);
     const bytes = chunk.bytes.subarray(0, have);
     let end = confirmedEnd(bytes, intact.end, offset, segment.size - position);
+    const gapStarts = gapsIn(bytes, end, offset);
+    if (gapStarts.length > 0)
+      end = (await firstFalseGap(new GapChecks(segment, lease.file), { bytes, position }, gapStarts)) ?? end;
     if (!log.closed && hasOffsetProof(segment))
       end = (await provenEnd(segment, position, position + end, { bytes, position })) - position;
     if (end === 0) return undefined;

@@ -10,13 +10,8 @@ import {
   batchMagic,
   currentMagic,
 } from '../../../common/protocol/record-batch.ts';
-import {
-  headerFault,
-  isFollowedByHeader,
-  scanBatches,
-  type ScannedBatch,
-  type ScanOptions,
-} from '../segment/batch-scan.ts';
+import { headerFault, scanBatches, type ScannedBatch, type ScanOptions } from '../segment/batch-scan.ts';
+import type { GapChecks } from '../segment/gap-checks.ts';
 
 /** A place between two batches of a file. `offset` follows the earlier batch, or begins the later one. */
 export interface FileMark {
@@ -33,6 +28,7 @@ export interface DamagedRange {
 
 export interface DamageScanOptions extends Pick<ScanOptions, 'file' | 'provenEnd'> {
   readonly crc32c: Crc32c;
+  readonly gaps?: GapChecks;
   readonly start: FileMark;
   /** The size of the file, and the base offset of the next segment. That offset is Infinity if it is unknown. */
   readonly end: FileMark;
@@ -44,6 +40,8 @@ export const isDamagedRange = (step: ScannedBatch | DamagedRange): step is Damag
 
 const readBytes = 256 << 10;
 const pageBytes = 4096;
+/** An index has 31 bits for an offset. */
+const segmentOffsetsMax = 2 ** 31;
 
 type Read = (into: Uint8Array, position: number) => Promise<number>;
 
@@ -66,11 +64,12 @@ export function withoutReadErrors(read: Read): ScanOptions['file'] {
 }
 
 function scanFrom(start: FileMark, options: DamageScanOptions): ReturnType<typeof scanBatches> {
-  const { file, crc32c, provenEnd, end } = options;
+  const { file, crc32c, provenEnd, gaps, end } = options;
   return scanBatches({
     file,
     crc32c,
     provenEnd,
+    gaps,
     from: start.position,
     to: end.position,
     minOffset: start.offset,
@@ -89,6 +88,19 @@ export async function intactAt(mark: FileMark, options: DamageScanOptions): Prom
   return fits && options.faultOf?.(bytes, start) === undefined ? batchBaseOffset(bytes, start) : undefined;
 }
 
+/** True if the file ends at `after`, or has a header there. Either its base offset or the rest of it may be damaged. */
+async function isBoundary(after: FileMark, { file, end }: DamageScanOptions): Promise<boolean> {
+  if (after.position >= end.position) return after.position === end.position;
+  const header = new Uint8Array(batchHeaderBytes);
+  await file.read(header, after.position);
+  const baseOffset = batchBaseOffset(header, 0);
+  const offsetLimit = Math.min(end.offset, after.offset + segmentOffsetsMax);
+  if (after.offset <= baseOffset && baseOffset < offsetLimit) return true;
+  const length = batchBytes(header, 0);
+  const hasRoom = batchHeaderBytes <= length && after.position + length <= end.position;
+  return hasRoom && batchMagic(header, 0) === currentMagic;
+}
+
 /** A record can contain a whole batch. So a batch that only the search has found must also be followed by a header. */
 async function searchBatch(damaged: FileMark, options: DamageScanOptions): Promise<FileMark | undefined> {
   const { file, end } = options;
@@ -100,7 +112,8 @@ async function searchBatch(damaged: FileMark, options: DamageScanOptions): Promi
       if (headerFault(bytes, at, have - at, damaged.offset) !== undefined) continue;
       if (batchLastOffset(bytes, at) >= end.offset) continue;
       const position = from + at;
-      if (!(await isFollowedByHeader(file, position + batchBytes(bytes, at), end.position))) continue;
+      const after = { position: position + batchBytes(bytes, at), offset: batchLastOffset(bytes, at) + 1 };
+      if (!(await isBoundary(after, options))) continue;
       const offset = await intactAt({ position, offset: damaged.offset }, options);
       if (offset !== undefined) return { position, offset };
     }
@@ -108,8 +121,8 @@ async function searchBatch(damaged: FileMark, options: DamageScanOptions): Promi
   return undefined;
 }
 
-/** Finds the first intact batch after a damaged one. The length in the damaged header is usually right. */
-export async function nextIntact(damaged: FileMark, options: DamageScanOptions): Promise<FileMark> {
+/** The length in the damaged header is usually right. */
+async function batchAfter(damaged: FileMark, options: DamageScanOptions): Promise<FileMark> {
   const header = new Uint8Array(batchHeaderBytes);
   await options.file.read(header, damaged.position);
   const position = damaged.position + Math.max(batchHeaderBytes, batchBytes(header, 0));
@@ -117,6 +130,13 @@ export async function nextIntact(damaged: FileMark, options: DamageScanOptions):
   const offset = await intactAt({ position, offset: damaged.offset }, options);
   if (offset !== undefined) return { position, offset };
   return (await searchBatch(damaged, options)) ?? options.end;
+}
+
+/** Finds the first intact batch after a damaged one. No earlier batch confirms its base offset, so the later ones must. */
+export async function nextIntact(damaged: FileMark, options: DamageScanOptions): Promise<FileMark> {
+  const found = await batchAfter(damaged, options);
+  if (found === options.end || (await options.gaps?.isFalseAfter(found.position)) !== true) return found;
+  return batchAfter({ ...damaged, position: found.position }, options);
 }
 
 /** The next step may overwrite the bytes of a batch. Rejects with DiskError. */

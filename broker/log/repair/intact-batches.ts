@@ -56,7 +56,6 @@ export async function readIntactBatches(
   if (startOffset < segment.baseOffset) endOffset = startOffset;
   const batches: Uint8Array[] = [];
   let bytes = 0;
-  // The scan begins at an earlier batch. Only that one shows a lowered base offset, which would look like a gap.
   const steps = startOffset < endOffset ? scanSegment(log, segment, { before: ['offset', startOffset] }) : [];
   for await (const step of steps) {
     const isDamaged = isDamagedRange(step);

@@ -140,7 +140,11 @@ async function copyAndSwap(rewrite: SegmentRewrite): Promise<void> {
  * CorruptLogError at other damage that remains.
  */
 export async function rewriteSegment(rewrite: SegmentRewrite, known: readonly DamagedRange[]): Promise<void> {
+  // A scan that has begun within a damaged range may have wrong offsets.
+  const isInner = ({ start: { position } }: DamagedRange): boolean =>
+    known.some(({ start, end }) => start.position < position && position < end.position);
   // Otherwise each attempt would copy the segment in vain.
-  for (const range of known) if ((await fill(rewrite, range, () => {})) === undefined) return;
+  for (const range of known)
+    if (!isInner(range) && (await fill(rewrite, range, () => {})) === undefined) return;
   await rewrite.stored.log.steps.copyAlone(() => copyAndSwap(rewrite));
 }

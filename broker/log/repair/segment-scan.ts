@@ -2,11 +2,17 @@
 // batch, the offsets around each gap, and the end of the segment.
 
 import type { DiskFile } from '../../../common/port/disk.ts';
-import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchHeaderBytes,
+  batchLastOffset,
+} from '../../../common/protocol/record-batch.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { ScannedBatch } from '../segment/batch-scan.ts';
 import { hasEpochOf, wrongEpoch } from '../segment/epoch-checks.ts';
+import { GapChecks } from '../segment/gap-checks.ts';
 import type { IndexEntry } from '../segment/index-file.ts';
 import { proofOfScan } from '../segment/proof-checks.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -42,6 +48,16 @@ export function watchSegment(log: PartitionLog, segment: Segment): () => void {
   };
 }
 
+/** An entry has the last offset of its batch. One that Kafka wrote can cover several batches, and the next one must then follow. */
+async function hasRightOffsets(entry: IndexEntry, { file }: DamageScanOptions): Promise<boolean> {
+  const header = new Uint8Array(batchHeaderBytes);
+  await file.read(header, entry.value);
+  const lastOffset = batchLastOffset(header, 0);
+  if (lastOffset === entry.offset) return true;
+  await file.read(header, entry.value + batchBytes(header, 0));
+  return batchBaseOffset(header, 0) === lastOffset + 1 && batchLastOffset(header, 0) <= entry.offset;
+}
+
 /** An index entry is used only if an intact batch confirms it. */
 async function startOf(
   segment: Segment,
@@ -53,7 +69,8 @@ async function startOf(
     const { value: position } = entry;
     const offset = await intactAt({ position, offset: segment.baseOffset }, options);
     const isBefore = column === 'offset' || position < target;
-    if (offset !== undefined && offset <= entry.offset && isBefore) return { position, offset };
+    const fits = offset !== undefined && offset <= entry.offset && isBefore;
+    if (fits && (await hasRightOffsets(entry, options))) return { position, offset };
     entry = await segment.indexes.uncheckedEntryBelow('offset', entry.offset + 1 - back);
   }
   return options.start;
@@ -88,16 +105,18 @@ export async function* scanSegment(
   requireSame();
   const end = { position: segment.size, offset: segment.nextOffset };
   using lease = segment.size > 0 ? log.context.files.lease(segment.logPath) : undefined;
+  const reads = withoutReadErrors(async (into, position) => {
+    const { file } = lease!;
+    const count = await (read?.(file, into, position) ??
+      file[isUncached ? 'readUncached' : 'read'](into, position));
+    requireSame();
+    return count;
+  });
   const options: DamageScanOptions = {
-    file: withoutReadErrors(async (into, position) => {
-      const { file } = lease!;
-      const count = await (read?.(file, into, position) ??
-        file[isUncached ? 'readUncached' : 'read'](into, position));
-      requireSame();
-      return count;
-    }),
+    file: reads,
     crc32c: log.context.crc32c,
     provenEnd: proofOfScan(segment),
+    gaps: new GapChecks(segment, reads),
     faultOf: (bytes, start) => (hasEpochOf(log, bytes, start) ? undefined : wrongEpoch),
     start: { position: 0, offset: segment.baseOffset },
     end,

@@ -26,6 +26,12 @@ export interface ScannedBatch {
   readonly position: number;
 }
 
+/** Bytes of a segment file. */
+export interface HeldBytes {
+  readonly bytes: Uint8Array;
+  readonly position: number;
+}
+
 export type ScanEnd =
   | { readonly kind: 'end'; readonly position: number }
   /** There is no whole, valid batch at `position`, though the file continues. */
@@ -46,6 +52,8 @@ export interface ScanOptions {
   readonly confirmed?: { readonly position: number; readonly offset: number } | undefined;
   /** Gets the bytes of each read. Returns the position of the first batch with a wrong base offset, or their end. */
   readonly provenEnd?: ((bytes: Uint8Array, position: number) => Promise<number>) | undefined;
+  /** Judges each gap that the scan sees (`gap-checks.ts`). Not for a file whose end may be torn. */
+  readonly gaps?: { isRealBefore(position: number, held: HeldBytes): Promise<boolean> } | undefined;
   /** The last batch ends at `to`, because no write is torn. So a damaged length can be found before its memory is allocated. */
   readonly isWhole?: boolean;
   readonly bufferBytes?: number;
@@ -103,11 +111,10 @@ function isRaised(
 
 /** Yields the batches of `[from, to)` in order. Returns where and why the scan ended. Rejects with DiskError. */
 export async function* scanBatches(options: ScanOptions): AsyncGenerator<ScannedBatch, ScanEnd> {
-  const { file, to, crc32c } = options;
+  const { file, from, to, crc32c, gaps } = options;
   let buffer =
-    options.buffer ??
-    new Uint8Array(Math.max(4096, Math.min(options.bufferBytes ?? 1 << 20, to - options.from)));
-  let position = options.from;
+    options.buffer ?? new Uint8Array(Math.max(4096, Math.min(options.bufferBytes ?? 1 << 20, to - from)));
+  let position = from;
   let minOffset = options.minOffset ?? 0;
   while (position < to) {
     const want = Math.min(buffer.length, to - position);
@@ -128,8 +135,12 @@ export async function* scanBatches(options: ScanOptions): AsyncGenerator<Scanned
       if (length > left || (needed > left && hasMore)) break;
       if (crc32c !== undefined && crc32c(buffer, at + crcStart, at + length) !== batchCrc(buffer, at))
         return { kind: 'invalid', position: position + at, reason: 'the checksum does not match' };
-      const isMoved = position + at >= proven;
-      if (isMoved || (followsGap && isRaised(buffer.subarray(at, have), position + at, minOffset, options)))
+      let isMoved = followsGap && isRaised(buffer.subarray(at, have), position + at, minOffset, options);
+      // `minOffset` is only a lower limit for the first batch, unless that one begins the file.
+      const seesGap = followsGap && (position + at > from || from === 0);
+      if (gaps !== undefined && (isMoved || seesGap))
+        isMoved = !(await gaps.isRealBefore(position + at, { bytes: buffer.subarray(0, have), position }));
+      if (isMoved || position + at >= proven)
         return { kind: 'invalid', position: position + at, reason: 'a base offset is wrong' };
       minOffset = batchLastOffset(buffer, at) + 1;
       yield { bytes: buffer, start: at, length, position: position + at };

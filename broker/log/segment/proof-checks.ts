@@ -6,22 +6,48 @@ import {
   batchHeaderBytes,
   batchLastOffset,
 } from '../../../common/protocol/record-batch.ts';
-import type { ScanOptions } from './batch-scan.ts';
-import { batchIdentity } from './offset-proof.ts';
+import type { HeldBytes, ScanOptions } from './batch-scan.ts';
+import { batchIdentity, type ProofEntry } from './offset-proof.ts';
 import type { Segment } from './segment.ts';
 
 const readBytesMax = 256 << 10;
 
 export const hasOffsetProof = (segment: Segment): boolean => !segment.removed && segment.proof.exists;
 
-/** Bytes of a segment file. */
-interface HeldBytes {
-  readonly bytes: Uint8Array;
-  readonly position: number;
-}
-
 const hasHeader = (held: HeldBytes, position: number): boolean =>
   held.position <= position && position + batchHeaderBytes <= held.position + held.bytes.length;
+
+/** It has the low 32 bits of each offset, as the proof does. */
+interface PlacedBatch {
+  readonly position: number;
+  readonly identity: number;
+  readonly baseOffset: number;
+  readonly end: number;
+  /** The position of the first gap since the last one that the proof lists. */
+  readonly unlistedGap: number | undefined;
+}
+
+/** `last` is the batch before it, unless the proof lists a gap between them. */
+function placeOf(bytes: Uint8Array, at: number, position: number, last?: PlacedBatch): PlacedBatch {
+  const baseOffset = batchBaseOffset(bytes, at) | 0;
+  const end = (batchLastOffset(bytes, at) + 1) | 0;
+  const followsGap = last !== undefined && baseOffset !== last.end;
+  const unlistedGap = last?.unlistedGap ?? (followsGap ? position : undefined);
+  return { position, identity: batchIdentity(bytes, at), baseOffset, end, unlistedGap };
+}
+
+/** Compares the batches on both sides of a gap with its entry. Damage may have changed the identity of one of them. */
+function wrongPosition(entry: ProofEntry, before?: PlacedBatch, after?: PlacedBatch): number | undefined {
+  const isAboutAfter = entry.after === (after?.identity ?? 0);
+  if (before !== undefined && before.end !== entry.endBefore) {
+    const isAboutBefore = entry.before === 0 ? isAboutAfter : entry.before === before.identity;
+    // The batches since an unlisted gap may all have moved.
+    return isAboutBefore ? (before.unlistedGap ?? before.position) : undefined;
+  }
+  return isAboutAfter && after !== undefined && after.baseOffset !== entry.baseOffset
+    ? after.position
+    : undefined;
+}
 
 /**
  * Returns the position of the first batch in `[from, to)` with a wrong base offset, or `to`. A batch begins at
@@ -37,7 +63,7 @@ export async function provenEnd(
   using lease = segment.context.files.lease(segment.logPath);
   const entries = (await segment.proof.read(from, to)) ?? [];
   let held = known;
-  let last: { position: number; identity: number; end: number } | undefined;
+  let last: PlacedBatch | undefined;
   for (let position = from, index = 0; position <= (entries.at(-1)?.position ?? -1); ) {
     const isEnd = position >= segment.size;
     if (hasHeader(known, position)) held = known;
@@ -48,16 +74,15 @@ export async function provenEnd(
       if (!hasHeader(held, position)) break;
     }
     const at = position - held.position;
-    const identity = isEnd ? 0 : batchIdentity(held.bytes, at);
     while (entries[index]!.position < position) index++;
-    const entry = entries[index]!;
-    const fitsLast = last === undefined || entry.before === 0 || entry.before === last.identity;
-    if (entry.position === position && entry.after === identity && fitsLast) {
-      if (last !== undefined && last.end !== entry.endBefore) return last.position;
-      if (!isEnd && (batchBaseOffset(held.bytes, at) | 0) !== entry.baseOffset) return position;
-    }
+    const entry = entries[index]!.position === position ? entries[index] : undefined;
+    const batch = isEnd
+      ? undefined
+      : placeOf(held.bytes, at, position, entry === undefined ? last : undefined);
+    const wrong = entry && wrongPosition(entry, last, batch);
+    if (wrong !== undefined) return wrong;
     if (isEnd) break;
-    last = { position, identity, end: (batchLastOffset(held.bytes, at) + 1) | 0 };
+    last = batch;
     position += Math.max(batchHeaderBytes, batchBytes(held.bytes, at));
   }
   return to;

@@ -3,6 +3,7 @@
 import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { areIntact, scanBatches, type ScannedBatch } from './batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
+import { GapChecks } from './gap-checks.ts';
 import { proofOfScan } from './proof-checks.ts';
 import type { Segment } from './segment.ts';
 
@@ -27,6 +28,7 @@ export async function* batchesFrom(
     minOffset: segment.baseOffset,
     boundaries: [segment.nextOffset],
     provenEnd: proofOfScan(segment),
+    gaps: new GapChecks(segment, lease.file),
     bufferBytes: 65_536,
     isWhole: true,
   });

@@ -1,0 +1,71 @@
+// Judges a gap that the proof of its segment does not list (`offset-proof.ts`). The segment has no proof yet, or a base offset is wrong.
+//
+// The neighbour of a wrong base offset contradicts it, unless that neighbour is damaged too. So such a gap counts only between batches
+// that their other neighbours confirm.
+
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchHeaderBytes,
+  batchLastOffset,
+} from '../../../common/protocol/record-batch.ts';
+import { headerFault, type HeldBytes, type ScanOptions } from './batch-scan.ts';
+import type { Segment } from './segment.ts';
+
+/** Each method rejects with DiskError. The caller must look for a truncation afterwards. */
+export class GapChecks {
+  readonly #segment: Segment;
+  readonly #file: ScanOptions['file'];
+
+  constructor(segment: Segment, file: ScanOptions['file']) {
+    this.#segment = segment;
+    this.#file = file;
+  }
+
+  /** False if the batch at `position` may only seem to follow a gap, because its base offset is raised. `held` saves reads. */
+  async isRealBefore(position: number, held?: HeldBytes): Promise<boolean> {
+    return (await this.#isContinued(position, held)) || this.#isListed(position);
+  }
+
+  /** For an intact batch that follows damage: true if a lowered base offset is the likely cause of a gap after it. */
+  async isFalseAfter(position: number): Promise<boolean> {
+    const { size, nextOffset } = this.#segment;
+    const header = await this.#headerAt(position);
+    if (header.length < batchHeaderBytes) return false;
+    const next = position + batchBytes(header, 0);
+    if (!(await this.#isContinued(next))) return false;
+    const continuesAt = next < size ? batchBaseOffset(await this.#headerAt(next), 0) : nextOffset;
+    if (continuesAt <= batchLastOffset(header, 0) + 1) return false;
+    return !(await this.#isListed(position)) && !(await this.#isListed(next));
+  }
+
+  async #isListed(position: number): Promise<boolean> {
+    const { proof, size, nextOffset } = this.#segment;
+    const [entry] = (await proof.read(position, position)) ?? [];
+    if (entry === undefined || position === size) return entry !== undefined;
+    const header = await this.#headerAt(position);
+    // The proof has the low 32 bits of each offset.
+    return (batchBaseOffset(header, 0) | 0) === entry.baseOffset && batchLastOffset(header, 0) < nextOffset;
+  }
+
+  /** True if three batches from `position` on ascend within the segment. Two can agree, because the same bit has flipped in both. */
+  async #isContinued(position: number, held?: HeldBytes): Promise<boolean> {
+    const segment = this.#segment;
+    let endOffset = segment.baseOffset;
+    for (let count = 0, next = position; count < 3 && next < segment.size; count++) {
+      const header = await this.#headerAt(next, held);
+      if (headerFault(header, 0, header.length, endOffset) !== undefined) return false;
+      endOffset = batchLastOffset(header, 0) + 1;
+      next += batchBytes(header, 0);
+      if (endOffset > segment.nextOffset || next > segment.size) return false;
+    }
+    return true;
+  }
+
+  async #headerAt(position: number, held?: HeldBytes): Promise<Uint8Array> {
+    const at = position - (held?.position ?? Infinity);
+    if (at >= 0 && at + batchHeaderBytes <= held!.bytes.length) return held!.bytes.subarray(at);
+    const header = new Uint8Array(batchHeaderBytes);
+    return header.subarray(0, await this.#file.read(header, position));
+  }
+}
