@@ -144,7 +144,8 @@ async function linkToThisMachine(pid: number): Promise<number> {
     // Without IPv6 in the kernel, this fails and is not needed.
     await run('ip', ['link', 'set', link, 'addrgenmode', 'none'], runOptions);
     await mustRun('ip', ['link', 'set', link, 'up'], runOptions);
-    const [here, there] = [`10.${octet}.255.1`, `10.${octet}.255.2`];
+    const here = `10.${octet}.255.1`;
+    const there = `10.${octet}.255.2`;
     await mustRun('ip', ['route', 'add', 'local', here, 'dev', link], runOptions);
     await mustRun(
       'ip',
