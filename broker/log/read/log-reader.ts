@@ -21,13 +21,7 @@ import {
 import { CorruptLogError } from '../corrupt-log.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import {
-  areIntact,
-  type HeldBytes,
-  isFollowedByHeader,
-  type ScanOptions,
-  trustedLengthMax,
-} from '../segment/batch-scan.ts';
+import { areIntact, isFollowedByHeader, type ScanOptions, trustedLengthMax } from '../segment/batch-scan.ts';
 import { correctEpochs } from '../segment/epoch-checks.ts';
 import { GapChecks } from '../segment/gap-checks.ts';
 import type { IndexEntry } from '../segment/index-file.ts';
@@ -185,16 +179,6 @@ function gapsIn(bytes: Uint8Array, end: number, offset: number): number[] {
   return starts;
 }
 
-/** Returns the first of `starts` whose gap may be a raised base offset. They count from the first of the `held` bytes. */
-async function firstFalseGap(
-  gaps: GapChecks,
-  held: HeldBytes,
-  starts: readonly number[],
-): Promise<number | undefined> {
-  for (const at of starts) if (!(await gaps.isRealBefore(held.position + at, held))) return at;
-  return undefined;
-}
-
 /** True if the first batch of `bytes` overlaps the skipped ones, which end at `minOffset`. */
 const isBelow = (bytes: Uint8Array, have: number, minOffset: number): boolean =>
   isBatch(bytes, 0, have) && batchBaseOffset(bytes, 0) < minOffset;
@@ -214,9 +198,12 @@ function checksumError(segment: Segment, position: number, bytes: Uint8Array): C
   return new CorruptLogError(segment.logPath, position, reason);
 }
 
+const wrongOffset = (segment: Segment, position: number): CorruptLogError =>
+  new CorruptLogError(segment.logPath, position, 'a base offset is wrong');
+
 /** True if `bytes` begin with a batch at which a reader of `entry` may begin. */
-const fitsEntry = (bytes: Uint8Array, have: number, entry: IndexEntry): boolean =>
-  isBatch(bytes, 0, have) && batchBaseOffset(bytes, 0) <= entry.offset;
+const fitsEntry = (bytes: Uint8Array, entry: IndexEntry): boolean =>
+  isBatch(bytes, 0, bytes.length) && batchBaseOffset(bytes, 0) <= entry.offset;
 
 /** The highest base offset that the first batch of `bytes` can have without a gap. An entry has the last offset of its batch. */
 const firstOffsetAt = (entry: IndexEntry | undefined, segment: Segment, bytes: Uint8Array): number =>
@@ -278,21 +265,18 @@ async function readSegment(
       if (have >= longReadBytesMin && budget?.isSpent() === true) await budget.nextSlice();
       // The bytes may be from before the truncation, and would then look damaged.
       if (segment.truncations !== truncations) return await again();
-      if (!checksEntry && position === entry?.value && !fitsEntry(chunk.bytes, have, entry))
-        return await again();
+      const bytes = chunk.bytes.subarray(0, have);
+      if (!checksEntry && position === entry?.value && !fitsEntry(bytes, entry)) return await again();
       const room = segment.size - position;
       const sound = isBelow(chunk.bytes, have, skipped) ? 0 : soundEnd(chunk.bytes, have, segment, room);
       const selected = selectBatches(chunk.bytes, 0, sound, range);
       const span = verified(chunk.bytes, selected, crc32c);
-      const bytes = chunk.bytes.subarray(0, have);
       let end = confirmedEnd(bytes, span.end, range.offset, room);
       const gapStarts = gapsIn(bytes, end, skipped || firstOffsetAt(entry, segment, bytes));
       if (gapStarts.length > 0 && end > span.start) {
-        end =
-          (await firstFalseGap(new GapChecks(segment, lease.file), { bytes, position }, gapStarts)) ?? end;
+        end = (await new GapChecks(segment, lease.file).firstFalse({ bytes, position }, gapStarts)) ?? end;
         if (segment.truncations !== truncations || segment.removed) return await again();
-        if (end <= span.start)
-          throw new CorruptLogError(segment.logPath, position + end, 'a base offset is wrong');
+        if (end <= span.start) throw wrongOffset(segment, position + end);
       }
       const afterSkipped = span.start === room ? segment.nextOffset : range.offset;
       const firstOffset = end > span.start ? batchBaseOffset(chunk.bytes, span.start) : afterSkipped;
@@ -349,8 +333,7 @@ async function readProven(
     const end = await provenEnd(segment, from, to, { bytes, position });
     if (segment.truncations !== truncations) return await readProven(segment, log, range, dependencies);
     if (segment.removed) return undefined;
-    if (end < to && end <= position)
-      throw new CorruptLogError(segment.logPath, end, 'a base offset is wrong');
+    if (end < to && end <= position) throw wrongOffset(segment, end);
     const parts = [bytes.subarray(0, end - position)];
     kept = read && { ...read, parts, bytes: end - position, end: { segment, position: end, truncations } };
     return kept;
@@ -381,7 +364,7 @@ export async function readWholeBatches(
     let end = confirmedEnd(bytes, intact.end, offset, segment.size - position);
     const gapStarts = gapsIn(bytes, end, offset);
     if (gapStarts.length > 0)
-      end = (await firstFalseGap(new GapChecks(segment, lease.file), { bytes, position }, gapStarts)) ?? end;
+      end = (await new GapChecks(segment, lease.file).firstFalse({ bytes, position }, gapStarts)) ?? end;
     if (!log.closed && hasOffsetProof(segment))
       end = (await provenEnd(segment, position, position + end, { bytes, position })) - position;
     if (end === 0) return undefined;

@@ -38,7 +38,7 @@ export interface DamageScanOptions extends Pick<ScanOptions, 'file' | 'provenEnd
 
 export const isDamagedRange = (step: ScannedBatch | DamagedRange): step is DamagedRange => 'reason' in step;
 
-const readBytes = 256 << 10;
+export const readBytes: number = 256 << 10;
 const pageBytes = 4096;
 /** An index has 31 bits for an offset. */
 const segmentOffsetsMax = 2 ** 31;

@@ -2,15 +2,10 @@
 // batch, the offsets around each gap, and the end of the segment.
 
 import type { DiskFile } from '../../../common/port/disk.ts';
-import {
-  batchBaseOffset,
-  batchBytes,
-  batchHeaderBytes,
-  batchLastOffset,
-} from '../../../common/protocol/record-batch.ts';
+import { batchHeaderBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import type { ScannedBatch } from '../segment/batch-scan.ts';
+import { scanBatches, type ScannedBatch } from '../segment/batch-scan.ts';
 import { hasEpochOf, wrongEpoch } from '../segment/epoch-checks.ts';
 import { GapChecks } from '../segment/gap-checks.ts';
 import type { IndexEntry } from '../segment/index-file.ts';
@@ -22,6 +17,7 @@ import {
   type FileMark,
   intactAt,
   isDamagedRange,
+  readBytes,
   scanPastDamage,
   withoutReadErrors,
 } from './damage-scan.ts';
@@ -48,14 +44,21 @@ export function watchSegment(log: PartitionLog, segment: Segment): () => void {
   };
 }
 
-/** An entry has the last offset of its batch. One that Kafka wrote can cover several batches, and the next one must then follow. */
-async function hasRightOffsets(entry: IndexEntry, { file }: DamageScanOptions): Promise<boolean> {
+/** An entry has the last offset of its batch. One that Kafka wrote can cover several batches, and has that of the last one. */
+async function hasRightOffsets(entry: IndexEntry, { file, end }: DamageScanOptions): Promise<boolean> {
   const header = new Uint8Array(batchHeaderBytes);
   await file.read(header, entry.value);
-  const lastOffset = batchLastOffset(header, 0);
-  if (lastOffset === entry.offset) return true;
-  await file.read(header, entry.value + batchBytes(header, 0));
-  return batchBaseOffset(header, 0) === lastOffset + 1 && batchLastOffset(header, 0) <= entry.offset;
+  if (batchLastOffset(header, 0) === entry.offset) return true;
+  const batches = scanBatches({
+    file,
+    from: entry.value,
+    to: end.position,
+    bufferBytes: readBytes,
+    isWhole: true,
+  });
+  for await (const { bytes, start } of batches)
+    if (batchLastOffset(bytes, start) >= entry.offset) return batchLastOffset(bytes, start) === entry.offset;
+  return false;
 }
 
 /** An index entry is used only if an intact batch confirms it. */

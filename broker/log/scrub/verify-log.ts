@@ -2,7 +2,7 @@
 // between two slices. So truncation, compaction, retention and a restart need no special case.
 
 import { DiskError } from '../../../common/port/disk.ts';
-import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
+import { batchHeaderBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { isDamagedRange } from '../repair/damage-scan.ts';
@@ -34,10 +34,12 @@ function readingOnce(pace: ReadPace): ReadPace['read'] {
     const skipped = position - (last?.position ?? Infinity);
     const known = skipped >= 0 ? last!.bytes.subarray(skipped, skipped + into.length) : new Uint8Array(0);
     into.set(known);
+    // A look at one header leaves the buffer of the scan as it is.
+    const kept = into.length <= batchHeaderBytes && into.buffer !== last?.bytes.buffer ? last : undefined;
     last = undefined;
     const count =
       known.length + (await pace.read(file, into.subarray(known.length), position + known.length));
-    last = { bytes: into.subarray(0, count), position };
+    last = kept ?? { bytes: into.subarray(0, count), position };
     return count;
   };
 }

@@ -1,7 +1,7 @@
 // Judges a gap that the proof of its segment does not list (`offset-proof.ts`). The segment has no proof yet, or a base offset is wrong.
 //
-// The neighbour of a wrong base offset contradicts it, unless that neighbour is damaged too. So such a gap counts only between batches
-// that their other neighbours confirm.
+// The neighbour of a wrong base offset contradicts it, unless that neighbour is damaged too. So such a gap counts only if the next headers
+// continue it. Nothing confirms the first batch after damage, so such a gap after that batch makes it doubtful too.
 
 import {
   batchBaseOffset,
@@ -25,6 +25,12 @@ export class GapChecks {
   /** False if the batch at `position` may only seem to follow a gap, because its base offset is raised. `held` saves reads. */
   async isRealBefore(position: number, held?: HeldBytes): Promise<boolean> {
     return (await this.#isContinued(position, held)) || this.#isListed(position);
+  }
+
+  /** `starts` are batches of `held` that follow a gap. Returns the first one whose gap may not be real. */
+  async firstFalse(held: HeldBytes, starts: readonly number[]): Promise<number | undefined> {
+    for (const at of starts) if (!(await this.isRealBefore(held.position + at, held))) return at;
+    return undefined;
   }
 
   /** For an intact batch that follows damage: true if a lowered base offset is the likely cause of a gap after it. */

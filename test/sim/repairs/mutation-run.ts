@@ -1,7 +1,7 @@
 // Looks for a planted bug in the repairs of ranges. The words are a part of the title of one story.
 
 import type { Simulation } from '../../support/mutation/simulation-process.ts';
-import { stories as neighbours } from './neighbours.ts';
+import { stories as neighbours } from './neighbours/stories.ts';
 import { stories } from './stories.ts';
 
 export function storyOf(words: readonly string[]): () => Promise<void> {

@@ -52,7 +52,7 @@ export function damage(
   { log }: Replica,
   position: number,
   length = 1,
-  change = (byte: number) => byte ^ 4,
+  change: (byte: number) => number = (byte) => byte ^ 4,
 ): void {
   const file = log.context.files.use(log.segments[0]!.logPath);
   const bytes = new Uint8Array(length);

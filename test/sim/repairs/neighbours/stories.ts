@@ -1,12 +1,16 @@
 // Two neighbouring batches are damaged at once, in each pair of ways. No checksum covers a base offset, so a neighbour must confirm it.
 
 import { strict as assert } from 'node:assert';
-import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
-import { isDamagedRange } from '../../../broker/log/repair/damage-scan.ts';
-import { scanSegment } from '../../../broker/log/repair/segment-scan.ts';
-import { batchesFrom } from '../../../broker/log/segment/segment-batches.ts';
-import { batchBaseOffset, batchHeaderBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
-import { contentOf, positionOf, repairReported, type Replica, replicaOf } from './replicas.ts';
+import { CorruptLogError } from '../../../../broker/log/corrupt-log.ts';
+import { isDamagedRange } from '../../../../broker/log/repair/damage-scan.ts';
+import { scanSegment } from '../../../../broker/log/repair/segment-scan.ts';
+import { batchesFrom } from '../../../../broker/log/segment/segment-batches.ts';
+import {
+  batchBaseOffset,
+  batchHeaderBytes,
+  batchLastOffset,
+} from '../../../../common/protocol/record-batch.ts';
+import { contentOf, positionOf, repairReported, type Replica, replicaOf } from '../replicas.ts';
 
 type Change = (batch: Buffer) => unknown;
 
