@@ -135,7 +135,7 @@ async function batchAfter(damaged: FileMark, options: DamageScanOptions): Promis
 /** Finds the first intact batch after a damaged one. No earlier batch confirms its base offset, so the later ones must. */
 export async function nextIntact(damaged: FileMark, options: DamageScanOptions): Promise<FileMark> {
   const found = await batchAfter(damaged, options);
-  if (found === options.end || (await options.gaps?.isFalseAfter(found.position)) !== true) return found;
+  if (found === options.end || (await options.gaps?.isContradicted(found.position)) !== true) return found;
   return batchAfter({ ...damaged, position: found.position }, options);
 }
 

@@ -1,7 +1,7 @@
 // Judges a gap that the proof of its segment does not list (`offset-proof.ts`). The segment has no proof yet, or a base offset is wrong.
 //
 // The neighbour of a wrong base offset contradicts it, unless that neighbour is damaged too. So such a gap counts only if the next headers
-// continue it. Nothing confirms the first batch after damage, so such a gap after that batch makes it doubtful too.
+// continue it. Nothing confirms the first batch after damage, so the next base offset must not contradict that batch.
 
 import {
   batchBaseOffset,
@@ -33,15 +33,15 @@ export class GapChecks {
     return undefined;
   }
 
-  /** For an intact batch that follows damage: true if a lowered base offset is the likely cause of a gap after it. */
-  async isFalseAfter(position: number): Promise<boolean> {
-    const { size, nextOffset } = this.#segment;
+  /** For a batch that follows damage: true if the next base offset does not continue it. The rest of that header may be damaged. */
+  async isContradicted(position: number): Promise<boolean> {
+    const { size, baseOffset, nextOffset } = this.#segment;
     const header = await this.#headerAt(position);
     if (header.length < batchHeaderBytes) return false;
     const next = position + batchBytes(header, 0);
-    if (!(await this.#isContinued(next))) return false;
     const continuesAt = next < size ? batchBaseOffset(await this.#headerAt(next), 0) : nextOffset;
-    if (continuesAt <= batchLastOffset(header, 0) + 1) return false;
+    const isPlausible = baseOffset < continuesAt && continuesAt <= nextOffset;
+    if (!isPlausible || continuesAt === batchLastOffset(header, 0) + 1) return false;
     return !(await this.#isListed(position)) && !(await this.#isListed(next));
   }
 

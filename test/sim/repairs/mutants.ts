@@ -133,7 +133,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a lowered base offset ends a damaged range',
     file: 'broker/log/repair/damage-scan.ts',
-    find: '(await options.gaps?.isFalseAfter(found.position)) !== true',
+    find: '(await options.gaps?.isContradicted(found.position)) !== true',
     replace: 'true',
     expects: /the log has wrong records|the repair has failed/,
     words: ['differs: an uncompacted log with an index interval of 0'],

@@ -1,4 +1,4 @@
-// Two neighbouring batches are damaged at once, in each pair of ways. No checksum covers a base offset, so a neighbour must confirm it.
+// Neighbouring batches are damaged at once, in each pair of ways. No checksum covers a base offset, so a neighbour must confirm it.
 
 import { strict as assert } from 'node:assert';
 import { CorruptLogError } from '../../../../broker/log/corrupt-log.ts';
@@ -110,23 +110,29 @@ async function intactPositions({ log }: Replica): Promise<number[]> {
 const pairsOf = (firsts: object, seconds: object): (readonly [string, string])[] =>
   Object.keys(firsts).flatMap((first) => Object.keys(seconds).map((second) => [first, second] as const));
 
-async function healsNeighbours(shape: Shape): Promise<void> {
+/** Damages batches that follow each other with each list of changes, at each place of the first segment. */
+async function healsNeighbours(shape: Shape, lists: readonly (readonly string[])[]): Promise<void> {
   const source = await replicaLike({ ...shape, isCompacted: !shape.isCompacted });
   const intact = firstSegmentOf(await replicaLike(shape));
-  const positions = positionsOf(intact);
-  for (let index = 0; index + 1 < intact.length; index++)
-    for (const [first, second] of pairsOf(changes, changes)) {
-      const what = `${first}, then ${second}, from batch ${index} on`;
+  for (const names of lists)
+    for (let index = 0; index + names.length <= intact.length; index++) {
+      const what = `${names.join(', then ')}, from batch ${index} on`;
       const replica = await replicaLike(shape);
-      overwrite(replica, intact, { [index]: first, [index + 1]: second });
-      const lastOffset = moveTogether([first, second]) ? 0 : batchLastOffset(intact.at(-1)!, 0);
-      for (let offset = 0; offset <= lastOffset; offset++)
+      overwrite(replica, intact, Object.fromEntries(names.map((name, at) => [index + at, name])));
+      const readsAll = names.length === 2 && !moveTogether(names);
+      for (let offset = 0; offset <= (readsAll ? batchLastOffset(intact.at(-1)!, 0) : 0); offset++)
         assert.ok(await isReadTrue(replica, intact, offset), `a wrong batch is served at ${offset}: ${what}`);
       assert.ok(await isScanTrue(replica, intact), `a wrong batch is scanned: ${what}`);
       // A cleaning would keep a wrong offset for ever.
       await replica.clean();
-      const way = await repairReported([positions[index + 1]!, positions[index]!], replica, source);
-      assert.notEqual(way, 'not repaired', `the repair has failed: ${what}`);
+      const reported = positionsOf(intact)
+        .slice(index, index + names.length)
+        .reverse();
+      assert.notEqual(
+        await repairReported(reported, replica, source),
+        'not repaired',
+        `the repair has failed: ${what}`,
+      );
       await replica.restart();
       await replica.clean();
       assert.equal(await contentOf(replica), newest, `the log has wrong records: ${what}`);
@@ -145,6 +151,11 @@ async function findsBatchBetween(shape: Shape): Promise<void> {
     }
 }
 
+/** The last header keeps its base offset. */
+const movesBetween = Object.keys({ ...raises, ...lowerings }).flatMap((move) =>
+  ['length', 'magic', 'noise'].map((last) => ['zeros', move, last]),
+);
+
 export const stories: Record<string, () => Promise<void>> = {};
 
 for (const isCompacted of [false, true])
@@ -152,6 +163,8 @@ for (const isCompacted of [false, true])
     const shape = { isCompacted, indexIntervalBytes };
     const kind = `${isCompacted ? 'a compacted' : 'an uncompacted'} log with an index interval of ${indexIntervalBytes}`;
     stories[`two damaged neighbours are not served, and heal from a log that differs: ${kind}`] = () =>
-      healsNeighbours(shape);
+      healsNeighbours(shape, pairsOf(changes, changes));
+    stories[`a moved batch between two damaged ones heals: ${kind}`] = () =>
+      healsNeighbours(shape, movesBetween);
     stories[`an intact batch between two damaged ones is found: ${kind}`] = () => findsBatchBetween(shape);
   }
