@@ -37,7 +37,8 @@ export class GapChecks {
   async isContradicted(position: number): Promise<boolean> {
     const { size, baseOffset, nextOffset } = this.#segment;
     const header = await this.#headerAt(position);
-    if (header.length < batchHeaderBytes) return false;
+    // The header may have been damaged since its check.
+    if (headerFault(header, 0, header.length, baseOffset) !== undefined) return true;
     const next = position + batchBytes(header, 0);
     const continuesAt = next < size ? batchBaseOffset(await this.#headerAt(next), 0) : nextOffset;
     const isPlausible = baseOffset < continuesAt && continuesAt <= nextOffset;

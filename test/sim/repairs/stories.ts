@@ -126,6 +126,24 @@ story('a damaged length allocates no memory for the bytes that it claims', async
   assert.ok(longest < 1 << 20, `${longest} bytes were read at once`);
 });
 
+story('a length that is damaged between two reads of a scan leads to no negative position', async () => {
+  for (const batch of [0, 1, 2, 3])
+    for (let damagedAt = 1, reads = Infinity; damagedAt <= reads; damagedAt++) {
+      const replica = await replicaOf('a=0 a=1 a=2 a=3', plain);
+      const signOfLength = positionOf(replica, batch) + 8;
+      damage(replica, positionOf(replica, 1) + 65);
+      const file = replica.log.context.files.use(replica.log.active.logPath);
+      const read = file.read.bind(file);
+      reads = 0;
+      file.read = (into, position) => {
+        assert.ok(position >= 0, `a read at position ${position}`);
+        if (++reads === damagedAt) damage(replica, signOfLength, 1, (byte) => byte ^ 128);
+        return read(into, position);
+      };
+      assert.notDeepEqual(await damageIn(replica), []);
+    }
+});
+
 story('a page that the device cannot read is written again', async () => {
   const replica = await replicaOf('a=1', plain);
   const source = await replicaOf('a=1', plain);
