@@ -46,7 +46,11 @@ export async function receive(client: Kafka, topic: string, count: number): Prom
   const consumer = client.consumer({ groupId: crypto.randomUUID(), maxWaitTimeInMs: 50 });
   const values: string[] = [];
   const { promise, resolve, reject } = Promise.withResolvers<string[]>();
-  consumer.on('consumer.crash', ({ payload }) => reject(payload.error));
+  consumer.on('consumer.crash', ({ payload: { error, restart } }) => {
+    // A coordinator may not be ready for the first join in a cluster. kafkajs calls that a crash, and joins again.
+    const waitsForCoordinator = 'type' in error && error.type === 'GROUP_COORDINATOR_NOT_AVAILABLE';
+    if (!restart || !waitsForCoordinator) reject(error);
+  });
   try {
     await consumer.subscribe({ topic, fromBeginning: true });
     const running = consumer.run({
