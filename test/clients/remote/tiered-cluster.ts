@@ -1,6 +1,6 @@
 /** Three brokers that can be given a bucket of a real S3 server, and what a test can see of both. */
 import assert from 'node:assert/strict';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { GetObjectCommand, ListObjectsV2Command, PutObjectCommand } from '@aws-sdk/client-s3';
 import { parseObjectKey, type RemoteObject } from '../../../broker/features/bucket/rules/object-key.ts';
@@ -61,8 +61,11 @@ export class TieredCluster {
 
   /** Without an argument, the keys are the right ones. */
   async writeKeys(wrong: Partial<S3Server['secret']> = {}): Promise<void> {
-    for (const [name, text] of Object.entries({ ...this.#server.secret, ...wrong }))
-      await writeFile(join(this.#keys, name), text);
+    for (const [name, text] of Object.entries({ ...this.#server.secret, ...wrong })) {
+      // As in a mounted Secret, a broker never reads an empty file.
+      await writeFile(join(this.#keys, '..next'), text);
+      await rename(join(this.#keys, '..next'), join(this.#keys, name));
+    }
   }
 
   async restartWithBucket(): Promise<void> {

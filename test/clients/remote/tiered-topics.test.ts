@@ -163,8 +163,15 @@ suite('tiered topics', { skip }, () => {
       // With the wrong key, the adaptor has repeated each put without its checksum. The metric counts both as one.
       const { requests, repeatedPuts } = world.proxy;
       const calls = { ...requests, put: requests.put - repeatedPuts };
-      for (const [operation, count] of Object.entries(calls))
-        assert.equal(await world.metric(`caudal_remote_requests_total{operation="${operation}"}`), count);
+      for (const [operation, count] of Object.entries(calls)) {
+        const counted = await world.metric(`caudal_remote_requests_total{operation="${operation}"}`);
+        // A request without an answer may not have reached the proxy.
+        const lost = await world.metric(
+          `caudal_remote_errors_total{operation="${operation}",code="unavailable"}`,
+        );
+        const figures = `${operation}: the metric has ${counted} with ${lost} unanswered, and the proxy ${count}`;
+        assert.ok(count <= counted && counted <= count + lost, figures);
+      }
     });
   });
 
