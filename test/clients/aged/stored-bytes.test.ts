@@ -19,6 +19,8 @@ const skip = process.platform === 'linux' ? await skipWithout('kcat') : 'it read
 const stream = streamName(0);
 /** The indexes of the large broker have 120 MiB more, and its active ones 11 MiB. A search reads a few more of their pages. */
 const growthMax = { readBytes: 6 << 20, peakMiB: 32, descriptors: 20 } as const;
+/** Two small segments. Two brokers that both scan all the time would read equally much. */
+const readBytesMax = 256 << 20;
 
 /** Returns the use after each step, with the bytes of that step alone. */
 async function usesAt(segmentBatches: number): Promise<Map<string, ProcessUse>> {
@@ -77,6 +79,7 @@ test('with eight times the bytes, a broker reads no more, and needs no more memo
       const line = `${step}: ${cost} ${before[cost]} and ${after}`;
       t.diagnostic(line);
       if (!(after - before[cost] <= growthMax[cost])) grown.push(line);
+      else if (cost === 'readBytes' && after > readBytesMax) grown.push(line);
     }
   assert.deepEqual(grown, []);
 });

@@ -18,7 +18,7 @@ export interface AgedShape {
   readonly readableBatches: number;
 }
 
-/** 8 TB in 3,000 replicas and 30,000 segments. They take 1.6 GB of a disk. */
+/** 8 TB in 3,000 replicas and 30,000 segments. They take about 2 GB of a disk. */
 export const fullShape: AgedShape = {
   streams: 40,
   tables: 20,
