@@ -23,6 +23,7 @@ const restoreSchema = Type.Object(
     remainingMs: figure('The time that the rest takes at this rate.'),
     neededBytes: figure('The free space that the rest of the download needs.'),
     freeBytes: figure('The free space of the volume.'),
+    volumeBytes: figure('The size of its file system.'),
     wait: Type.Optional(
       Type.Object({
         reason: Type.String({

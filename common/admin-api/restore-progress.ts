@@ -23,9 +23,10 @@ export interface RestoreProgress {
   /** The mean of the last minute. These two are missing if no byte has arrived in that time. */
   readonly bytesPerSecond?: number;
   readonly remainingMs?: number;
-  /** These two only while it downloads: the free space that the rest needs, and the free space of the volume. */
+  /** These three only while it downloads: the free space that the rest needs, and the free space and the size of the volume. */
   readonly neededBytes?: number;
   readonly freeBytes?: number;
+  readonly volumeBytes?: number;
   /** Missing unless something holds the restore up. */
   readonly wait?: RestoreWait;
 }

@@ -98,7 +98,7 @@ export const exportInvalidObjects = (
     requireOneTopic(objects, given.topic);
     const { clusterId, topic } = objects[0]!;
     for (const [partition, own] of Map.groupBy(objects, ({ invalidation }) => invalidation.index)) {
-      run.step = () => `exporting ${topic}-${partition}`;
+      run.meter.beginStep(() => `exporting ${topic}-${partition}`);
       for await (const part of new InvalidRecords(run.pointsOf(clusterId), run.ports.crc32c, own).read())
         await onPart({ ...part, topic, partition });
     }

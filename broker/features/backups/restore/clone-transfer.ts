@@ -77,7 +77,7 @@ export class CloneTransfer {
     const files = await this.#transferPointFiles(image);
     const arrived = await this.#transferObjects();
     const draft = withArrivedObjects(this.#draft, image, (saved) => arrived.get(saved)!);
-    this.#own.step = () => 'writing the plan';
+    this.#own.meter.beginStep(() => 'writing the plan');
     const partitions = draft.point.partitions.map((saved, at) => ({ ...saved, files: files[at]! }));
     const plan = { ...draft.point, partitions };
     return { ...draft, point: plan, listed: await this.#target.writePlan(id, plan) };

@@ -9,7 +9,7 @@ export async function invalidObjectsIn(
   clusterId: string,
   topic?: string,
 ): Promise<NamedInvalidObject[]> {
-  run.step = () => 'looking for invalid objects';
+  run.meter.beginStep(() => 'looking for invalid objects');
   const invalidationStore = run.invalidationsOf(clusterId);
   const retry = <T>(work: () => Promise<T>): Promise<T> => run.retry(work);
   const { objects } = await invalidCatalog(

@@ -90,7 +90,10 @@ async function awaitedLogs(
 }
 
 function transferOf(
-  own: readonly AwaitedLog[],
+  {
+    own,
+    withoutFolder,
+  }: { readonly own: readonly AwaitedLog[]; readonly withoutFolder: ReadonlySet<SavedLog> },
   { store }: PartitionLogs,
   builder: ReplicaBuilder,
   image: MetadataImage,
@@ -105,13 +108,12 @@ function transferOf(
   const doneBytes = (): number => Math.min(totalBytes, foundBytes + builder.bytes);
   const pausedBytes = pausesRetention(image) ? totalBytes : 0;
   const space: MeteredTransfer['space'] = () => {
-    const { freeBytes, marginBytes = 0 } = disk.space(directory);
-    const newLogs = sum(({ saved }) =>
-      Number(saved.endOffset > 0 && store.byTopicId(saved.topicId, saved.index) === undefined),
-    );
+    const { totalBytes: volumeBytes, freeBytes, marginBytes = 0 } = disk.space(directory);
+    const newLogs = withoutFolder.size;
     return {
       neededBytes: neededSpace({ missingBytes: totalBytes - doneBytes(), newLogs, marginBytes, pausedBytes }),
       freeBytes,
+      volumeBytes,
     };
   };
   return { phase: 'downloading', totalBytes, doneBytes, space };
@@ -160,17 +162,22 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
   const { plan: key, cloneOf } = restoreStateOf(image);
   if (isDownloaded(ports.disk, order)) return;
   run.begin();
-  run.step = () => 'restoring the logs: reading the plan';
+  run.meter.beginStep(() => 'restoring the logs: reading the plan');
   // A clone without a bucket reads that of the cluster which it clones. It must download the objects too, and writes no heartbeats.
   const isFromOrigin = readsFromOrigin(image);
   const points = run.pointsOf(isFromOrigin ? cloneOf : order.clusterId);
   const plan = await (isFromOrigin ? readOriginPlan(points, image) : readPlan(points, key));
   const own = await awaitedLogs(run, points, plan, order);
-  run.step = () => 'restoring the logs: checking the data folder';
+  run.meter.beginStep(() => 'restoring the logs: checking the data folder');
   const logs = await openForDownload(ports, order);
   const { store } = logs;
   const builder = new ReplicaBuilder(run, points, store, plan.timeMs);
-  const transfer = transferOf(own, logs, builder, image);
+  const withoutFolder = new Set(
+    own
+      .map(({ saved }) => saved)
+      .filter((one) => one.endOffset > 0 && !store.byTopicId(one.topicId, one.index)),
+  );
+  const transfer = transferOf({ own, withoutFolder }, logs, builder, image);
   const mebibytes = (bytes: number): string => (bytes / 2 ** 20).toFixed(1);
   let done = 0;
   const step = (): string =>
@@ -182,6 +189,7 @@ export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promi
     if (saved.endOffset > 0) {
       const stored =
         store.byTopicId(topic.id, saved.index) ?? store.add(identity, configs.topicConfig(image, topic.name));
+      withoutFolder.delete(saved);
       await builder.build(stored, saved, topic, isFromOrigin && hasObjects(saved));
     }
     done++;

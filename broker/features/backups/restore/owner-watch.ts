@@ -145,8 +145,10 @@ export class OwnerWatch {
       writer === undefined
         ? `; it writes no heartbeat, so only its next restore point can tell. If you know that it is lost, ${this.#confirmation}`
         : '';
-    run.step = () =>
-      `watching if ${who} is alive: ${Math.max(0, Math.ceil((silence.endMs - clock.monotonic()) / 1_000))} s left${hint}`;
+    run.meter.beginStep(
+      () =>
+        `watching if ${who} is alive: ${Math.max(0, Math.ceil((silence.endMs - clock.monotonic()) / 1_000))} s left${hint}`,
+    );
     while (silence.verdict === 'watching') {
       await run.calls.pause(Math.min(pollMsMax, silence.neededMs / 8));
       const { outages } = run;

@@ -2,8 +2,10 @@
 //
 // The Kubernetes operator reads the line (`operator/broker-cluster/status/recovery-summary.ts`).
 
+import { remainingText } from '../../../../common/admin-api/backup-progress.ts';
 import type { RestoreProgress, RestoreWait } from '../../../../common/admin-api/restore-progress.ts';
 import { sizeText } from '../../../../common/base/text/size-text.ts';
+import { PaceMeter } from '../../../../common/flow/pace-meter.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { ObjectStoreError } from '../../../../common/port/object-store.ts';
 
@@ -12,17 +14,10 @@ export interface MeteredTransfer {
   readonly phase: 'cloning' | 'downloading';
   readonly totalBytes: number;
   readonly doneBytes: () => number;
-  readonly space?: () => Required<Pick<RestoreProgress, 'neededBytes' | 'freeBytes'>>;
+  readonly space?: () => Required<Pick<RestoreProgress, 'neededBytes' | 'freeBytes' | 'volumeBytes'>>;
 }
 
-const rateWindowMs = 60_000;
 const namedReasons = ['credentials', 'denied', 'throttled'] as const;
-
-function remainingText(ms: number): string {
-  const minutes = Math.ceil(ms / 60_000);
-  if (ms < 60_000) return `${Math.ceil(ms / 1_000)} s`;
-  return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
-}
 
 export class RestoreMeter {
   /** The last error of each request that is being repeated. */
@@ -32,25 +27,24 @@ export class RestoreMeter {
   readonly #clock: Pick<Clock, 'monotonic'>;
   #step = (): string => 'looking for restore points';
   #transfer: MeteredTransfer | undefined;
-  /** Oldest first. */
-  #samples: { readonly atMs: number; readonly doneBytes: number }[] = [];
+  #pace: PaceMeter;
 
   constructor(clock: Pick<Clock, 'monotonic'>) {
     this.#clock = clock;
+    this.#pace = new PaceMeter(clock);
   }
 
+  /** `step` describes the work for the report of progress, until the next step begins. */
   beginStep(step: () => string, transfer?: MeteredTransfer): void {
     this.#step = step;
     this.#transfer = transfer;
-    this.#samples = [];
+    this.#pace = new PaceMeter(this.#clock);
     this.sample();
   }
 
   /** Call it every few seconds. */
   sample(): void {
-    const atMs = this.#clock.monotonic();
-    const recent = this.#samples.filter((one) => atMs - one.atMs <= rateWindowMs);
-    this.#samples = [...recent, { atMs, doneBytes: this.#transfer?.doneBytes() ?? 0 }];
+    this.#pace.sample(this.#transfer?.doneBytes() ?? 0);
   }
 
   progress(): RestoreProgress {
@@ -76,11 +70,8 @@ export class RestoreMeter {
     if (this.#transfer === undefined) return { phase: 'planning' };
     const { phase, totalBytes, space } = this.#transfer;
     const doneBytes = this.#transfer.doneBytes();
-    const first = this.#samples[0]!;
-    const seconds = Math.max(1, this.#clock.monotonic() - first.atMs) / 1_000;
-    const bytesPerSecond = Math.ceil((doneBytes - first.doneBytes) / seconds);
-    const remainingMs = Math.ceil((1_000 * (totalBytes - doneBytes)) / bytesPerSecond);
-    const pace = bytesPerSecond > 0 && { bytesPerSecond, remainingMs };
-    return { phase, doneBytes, totalBytes, ...pace, ...space?.() };
+    const pace = this.#pace.pace(doneBytes, totalBytes);
+    const rate = pace && { bytesPerSecond: pace.perSecond, remainingMs: pace.remainingMs };
+    return { phase, doneBytes, totalBytes, ...rate, ...space?.() };
   }
 }

@@ -67,11 +67,11 @@ async function findRecords(
     readonly endsAtPoint: (saved: SavedLog) => boolean;
   },
 ): Promise<Map<string, FoundPartition>> {
-  run.step = () => 'checking the copies';
+  run.meter.beginStep(() => 'checking the copies');
   const { lastLost } = await checkPointFiles(store, partitions);
   const invalidationsByPartition = Map.groupBy(invalidations, partitionKey);
   const found = new Map<string, FoundPartition>();
-  run.step = () => `checking the objects: ${found.size} of ${partitions.length} partitions`;
+  run.meter.beginStep(() => `checking the objects: ${found.size} of ${partitions.length} partitions`);
   await processInParallel(
     partitions,
     () => listingsInFlight,
@@ -164,7 +164,7 @@ export async function writePlan(run: RestoreRun, draft: PlanDraft): Promise<Rest
   const { chosen, writer, point } = draft;
   const { clusterId } = chosen;
   const store = run.pointsOf(clusterId);
-  run.step = () => 'writing the plan';
+  run.meter.beginStep(() => 'writing the plan');
   const listed = await store.writePlan(draft.id, point);
   if (hasRivalPlan(listed, await store.list())) {
     await store.delete(listed.key);
@@ -172,7 +172,7 @@ export async function writePlan(run: RestoreRun, draft: PlanDraft): Promise<Rest
     return undefined;
   }
   run.begin();
-  run.step = () => 'noting the records that the restore leaves out';
+  run.meter.beginStep(() => 'noting the records that the restore leaves out');
   const unusedEpochRecords = await run.whileAlive(clusterId, writer.heartbeatMs, () =>
     writeRestoreInvalidations(run, draft),
   );

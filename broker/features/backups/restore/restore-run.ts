@@ -67,11 +67,6 @@ export class RestoreRun {
     shared.calls.push(this.calls);
   }
 
-  /** Describes the current step for the report of progress. Each step replaces it. */
-  set step(step: () => string) {
-    this.meter.beginStep(step);
-  }
-
   /** The restore has work to lose, or has taken the bucket. From now on, it waits for credentials as for the end of an outage. */
   begin(): void {
     this.#shared.hasBegun = true;

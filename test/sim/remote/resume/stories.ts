@@ -212,7 +212,8 @@ async function smallVolume(fixture: TieredFixture): Promise<void> {
     cluster.kill(4);
     await stopsAtOnce(fixture, await waitingFor(fixture, bench.start(), 'space'));
     const run = await waitingFor(fixture, bench.start(), 'space');
-    const { neededBytes = 0, freeBytes = 0 } = run.progress()!;
+    const { neededBytes = 0, freeBytes = 0, volumeBytes } = run.progress()!;
+    assert.equal(volumeBytes, machine.disk.capacityBytes);
     assert.match(
       run.text(),
       /; the volume is too small: the restore needs \d\.\d MiB in \/data, and \d\.\d MiB are free$/,
