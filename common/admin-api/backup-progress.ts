@@ -35,7 +35,8 @@ export function figuresText(progress: Omit<BackupProgress, 'name'>): string {
 
 const titles = { point: 'Writing restore point', topic: 'Restoring topic', cluster: 'Restoring the cluster' };
 
-export const progressTitle = ({ kind, name }: BackupProgress): string => `${titles[kind]} ${name}`.trimEnd();
+export const progressTitle = ({ kind, name }: Pick<BackupProgress, 'kind' | 'name'>): string =>
+  `${titles[kind]} ${name}`.trimEnd();
 
 export const backupProgressText = (progress: BackupProgress): string =>
   `${progressTitle(progress)}: ${figuresText(progress)}`;

@@ -1,5 +1,7 @@
 // The state of the bucket as one broker knows it: the answer of `GET /v1/bucket`.
 
+import type { BackupProgress } from './backup-progress.ts';
+
 export interface BucketProblem {
   /**
    * The first four are errors of the bucket (`common/port/object-store.ts`), and `unavailable` also stands for all its other errors.
@@ -66,4 +68,6 @@ export interface BucketStatus {
   readonly restoredFrom?: RestoreSource | null;
   /** Other clusters with restore points under the same prefix, the newest first. Only the active controller knows them. */
   readonly otherClusters?: readonly OtherCluster[] | null;
+  /** The restore point and the restores of topics that run. Missing if there are none. Only the active controller knows them. */
+  readonly progress?: readonly BackupProgress[];
 }

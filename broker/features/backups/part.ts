@@ -2,6 +2,7 @@
 // cluster comes before any part (`start-restore.ts`).
 
 import { type BrokerContext, isActiveController, type BrokerOptions } from '../../parts/context.ts';
+import type { BackupProgress } from '../../../common/admin-api/backup-progress.ts';
 import type {
   BucketStatus,
   RestorePointStatus,
@@ -14,6 +15,7 @@ import type { Part } from '../../parts/part.ts';
 import type { PartitionsPart } from '../../parts/partitions.ts';
 import type { CutNotesContext } from './points/cut-notes.ts';
 import type { RestorePoints, RestorePointsOptions } from './points/restore-points.ts';
+import { describeBackupProgressRoute } from './routes/describe-backup-progress.ts';
 import { describeSavedOffsetsRoute } from './routes/describe-saved-offsets.ts';
 import { describeSavedTopicsRoute } from './routes/describe-saved-topics.ts';
 import { fillPartitionsRoute } from './routes/fill-partitions.ts';
@@ -24,7 +26,10 @@ import { hasOldController } from '../bucket/part.ts';
 import type { TieredStorage } from '../tiering/tiered-storage.ts';
 
 export interface BackupsPart extends Part {
-  readonly backupsStatus: () => Pick<BucketStatus, 'restorePoint' | 'restoredFrom' | 'otherClusters'>;
+  readonly backupsStatus: () => Pick<
+    BucketStatus,
+    'restorePoint' | 'restoredFrom' | 'otherClusters' | 'progress'
+  >;
 }
 
 export interface BackupsCode {
@@ -48,17 +53,21 @@ export function backupsPart(
   const { points, restores } =
     (tiered && code && pointsOf(context, { replicas, tiered, coordinator }, code)) ?? {};
   const lastPoint = points?.lastPoint;
+  const progress = (): BackupProgress[] =>
+    isActiveController(context) ? [points?.progress() ?? [], restores?.progress() ?? []].flat() : [];
   return {
     routes: [
       savePartitionsRoute(points?.jobs),
       fillPartitionsRoute(restores?.jobs),
       describeSavedTopicsRoute(restores),
       describeSavedOffsetsRoute(restores),
+      describeBackupProgressRoute(progress),
     ],
     backupsStatus: () => ({
       restorePoint: newestPoint(context),
       restoredFrom: restoredFrom(context),
       otherClusters: points?.otherClusters.found ?? null,
+      ...(progress().length > 0 && { progress: progress() }),
     }),
     onListening() {
       points?.terms.tick();

@@ -278,11 +278,15 @@ export interface SavePartitionsResponse {
   isStepDone: boolean;
   /** After release: the partitions of __transaction_state without a commit since hold. */
   quietShards: SavePartitionsResponseQuietShard[];
+  /** The progress of the asked partitions since their last response. */
+  copiedBytes: number;
+  /** An estimate for those that are still being saved. */
+  leftBytes: number;
   unknownTags?: UnknownTag[];
 }
 
 export function savePartitionsResponse(fields: Partial<SavePartitionsResponse> = {}): SavePartitionsResponse {
-  return { errorCode: 0, partitions: [], isStepDone: false, quietShards: [], ...fields };
+  return { errorCode: 0, partitions: [], isStepDone: false, quietShards: [], copiedBytes: 0, leftBytes: 0, ...fields };
 }
 
 export function readSavePartitionsResponse(reader: Reader, version: number): SavePartitionsResponse {
@@ -294,6 +298,8 @@ export function readSavePartitionsResponse(reader: Reader, version: number): Sav
   }
   let isStepDone: boolean = false;
   let quietShards: SavePartitionsResponseQuietShard[] = [];
+  let copiedBytes: number = 0;
+  let leftBytes: number = 0;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -314,11 +320,23 @@ export function readSavePartitionsResponse(reader: Reader, version: number): Sav
         reader.endTag(outer);
         continue;
       }
+      if (tag === 4) {
+        const outer = reader.beginTag(size);
+        copiedBytes = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 5) {
+        const outer = reader.beginTag(size);
+        leftBytes = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SavePartitionsResponse = { errorCode, partitions, isStepDone, quietShards };
+  const value: SavePartitionsResponse = { errorCode, partitions, isStepDone, quietShards, copiedBytes, leftBytes };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -333,7 +351,9 @@ export function writeSavePartitionsResponse(writer: Writer, value: SavePartition
   {
     const has0 = value.isStepDone !== false;
     const has1 = (value.quietShards.length > 0);
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has4 = value.copiedBytes !== 0;
+    const has5 = value.leftBytes !== 0;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has4 ? 1 : 0) + (has5 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
@@ -350,6 +370,18 @@ export function writeSavePartitionsResponse(writer: Writer, value: SavePartition
         tagged.list(items, writeSavePartitionsResponseQuietShard, version);
       }
       writer.endTag(1, tagged);
+    }
+    if (has4) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 4);
+      const tagged = writer.beginTag();
+      tagged.int64(value.copiedBytes);
+      writer.endTag(4, tagged);
+    }
+    if (has5) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 5);
+      const tagged = writer.beginTag();
+      tagged.int64(value.leftBytes);
+      writer.endTag(5, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

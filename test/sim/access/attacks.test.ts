@@ -47,6 +47,7 @@ import { destroyKeptRecordsApi } from '../../../common/protocol/generated/destro
 import { readKeptRecordsApi } from '../../../common/protocol/generated/read-kept-records.ts';
 import { describeDeletedTopicsApi } from '../../../common/protocol/generated/describe-deleted-topics.ts';
 import { undeleteTopicsApi } from '../../../common/protocol/generated/undelete-topics.ts';
+import { describeBackupProgressApi } from '../../../common/protocol/generated/describe-backup-progress.ts';
 import { describeScrubApi } from '../../../common/protocol/generated/describe-scrub.ts';
 import { verifyReplicaApi } from '../../../common/protocol/generated/verify-replica.ts';
 import { importScramCredentialsApi } from '../../../common/protocol/generated/import-scram-credentials.ts';
@@ -388,6 +389,12 @@ test('a replica is verified with Alter on its topic, and the scrubber is describ
     await deleteTopics(fixture.admin.cluster, ['salaries']);
     assert.deepEqual(await verify(), [['UNKNOWN_TOPIC_ID'], 0]);
     assert.deepEqual(errorsIn(await fixture.eve(describeScrubApi, 0, {})), ['CLUSTER_AUTHORIZATION_FAILED']);
+  }));
+
+test('the progress of restore points and restores needs Describe on the cluster', () =>
+  play([forEve('Topic', 'salaries', 'Read')], async (fixture) => {
+    const errors = errorsIn(await fixture.eve(describeBackupProgressApi, 0, {}));
+    assert.deepEqual(errors, ['CLUSTER_AUTHORIZATION_FAILED']);
   }));
 
 test('kept records are listed with Describe, read with Read and destroyed with Delete on the name of their deleted topic', () =>

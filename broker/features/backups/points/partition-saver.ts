@@ -20,6 +20,7 @@ import type { HostedTopic } from '../../../host/replication/hosting/hosted-topic
 import { shortenFirstGap } from '../../../log/batch/empty-batches.ts';
 import { isCompacted } from '../../../log/log-config.ts';
 import { readInBackground } from '../../../log/read/admitted-reads.ts';
+import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import { nextOffsetOf } from '../../../log/read/log-reader.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
@@ -93,10 +94,23 @@ export class PartitionSaver {
   readonly #context: SaverContext;
   readonly #order: SaveOrder;
   #hasOutdatedFiles = false;
+  /** The first offset of the point file that is being written. */
+  #copyingFrom: number | undefined;
 
   constructor(context: SaverContext, order: SaveOrder) {
     this.#context = context;
     this.#order = order;
+  }
+
+  /** An estimate of the bytes that this save must still upload. Undefined if the save is about to fail. */
+  get leftBytes(): number | undefined {
+    const { leader, note, previous } = this.#order;
+    const { log } = leader.stored;
+    if (leader.hasEnded || log.closed) return undefined;
+    const manager = this.#context.tiered.objectManagerOf(leader);
+    const savedEnd = manager?.isTiered === true ? manager.uploadedEnd : previous?.endOffset;
+    const from = Math.max(this.#copyingFrom ?? savedEnd ?? 0, log.localStartOffset);
+    return bytesBetween(log, from, note?.endOffset ?? leader.highWatermark);
   }
 
   /**
@@ -229,6 +243,7 @@ export class PartitionSaver {
     // Meanwhile, compaction keeps tombstones and markers, because the files may already have their records.
     using _ = leader.stored.beginPointSave();
     while (next() < end) {
+      this.#copyingFrom = next();
       files.push(
         await withFileMemory(this.#context.copying, () => this.#writeFile(next(), end, earlier, bytesMin())),
       );

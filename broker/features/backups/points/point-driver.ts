@@ -7,6 +7,7 @@
 //
 // `../rules/points/point-schedule.ts` decides when a point is due, and `../rules/points/point-pruning.ts` decides what is deleted.
 
+import type { BackupProgress } from '../../../../common/admin-api/backup-progress.ts';
 import { processInParallel } from '../../../../common/flow/parallel-work.ts';
 import { expiryTime, isTimeUncertain } from '../../../../common/port/clock.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -44,6 +45,7 @@ import { pointsOfWindow } from '../rules/points/recovery-window.ts';
 import { claimBucket } from './give-back.ts';
 import { OlderPoints } from './older-points.ts';
 import { dropOutdatedVersions, eraseTopics } from './point-eraser.ts';
+import { PointMeter } from './point-meter.ts';
 import { PointSurvey, type SurveyContext } from './point-survey.ts';
 import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 import { checkPointFiles, type FileCheck } from '../../bucket/points/file-check.ts';
@@ -90,6 +92,7 @@ export class PointDriver {
   /** Undefined while this node is not the active controller. */
   #older: OlderPoints | undefined;
   #timeWaitEndsAt: number | undefined;
+  #meter: PointMeter | undefined;
 
   constructor(options: PointDriverOptions) {
     this.#options = options;
@@ -97,6 +100,11 @@ export class PointDriver {
 
   get #state(): RestoreState {
     return restoreStateOf(this.#options.metadata.image());
+  }
+
+  /** Undefined unless a point is being written. */
+  progress(): BackupProgress | undefined {
+    return this.#meter && this.#meter.number > this.#state.number ? this.#meter.progress() : undefined;
   }
 
   /** Begins a point if one is due. */
@@ -130,6 +138,8 @@ export class PointDriver {
       const problem = (error as Error).message;
       if (this.#options.isActive()) await this.#report(problem);
       this.#schedule.end({ kind: 'failed', problem });
+    } finally {
+      this.#meter = undefined;
     }
   }
 
@@ -213,7 +223,9 @@ export class PointDriver {
     const catchUp = (): Promise<void> => this.#note(number, { begun: number });
     const id = pointId(owner, number);
     const previous = await this.#previous(points);
-    const context = { ...this.#options, requireActive, nextTime, catchUp };
+    this.#meter = new PointMeter(ports.clock, number);
+    const ask = this.#meter.watching(this.#options.ask);
+    const context = { ...this.#options, ask, requireActive, nextTime, catchUp };
     const surveyed = await new PointSurvey(context, id, previous.partitions).run();
     const writer = writerFrom(configs, metadata.image(), {
       owner: ownerOfPoint({ id }),

@@ -9,6 +9,7 @@
 // The newest point also names the cluster that owns the objects, so every broker checks it before a put or a delete
 // (`../../bucket/owner/ownership.ts`). Heartbeats show a restore that this cluster is alive (`../../bucket/points/heartbeat.ts`).
 
+import type { BackupProgress } from '../../../../common/admin-api/backup-progress.ts';
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { savePartitionsApi } from '../../../../common/protocol/generated/save-partitions.ts';
@@ -138,6 +139,10 @@ export class RestorePoints {
     if (check.problem === undefined && tiered.bucket.feature.isRaised && isActiveController())
       tasks.run(() => this.#refreshOwnership(checkPeriods));
     this.terms.tick();
+  }
+
+  progress(): BackupProgress | undefined {
+    return this.#driver.progress();
   }
 
   close(): void {

@@ -26,7 +26,14 @@ import { Writer } from '../../../../common/protocol/writer.ts';
 
 interface SaveJob {
   readonly ended: Promise<void>;
+  readonly progress: SaveProgress;
   result?: SavePartitionsResponsePartition;
+}
+
+interface SaveProgress {
+  saver?: PartitionSaver;
+  /** As the last response has reported them. */
+  leftBytes: number;
 }
 
 /** The longest wait for the jobs before the response is sent. It is below the timeout of the request. */
@@ -37,6 +44,19 @@ const answerBytes = 1 << 20;
 const jobsAtOnceMax = 128;
 /** These errors are reported to the controller as the problem of one partition. Any other error is a bug. */
 const operatingErrors = [SaveError, ObjectStoreError, DiskError, CorruptLogError, ProtocolError];
+
+/** Notes the present estimate in each job. The bytes of a job that has failed count as neither copied nor left. */
+function measure(jobs: readonly SaveJob[]): Pick<SavePartitionsResponse, 'copiedBytes' | 'leftBytes'> {
+  const sums = { copiedBytes: 0, leftBytes: 0 };
+  for (const { progress, result } of jobs) {
+    if (result?.saved === null) continue;
+    const leftBytes = result === undefined ? (progress.saver?.leftBytes ?? progress.leftBytes) : 0;
+    sums.copiedBytes += Math.max(0, progress.leftBytes - leftBytes);
+    sums.leftBytes += leftBytes;
+    progress.leftBytes = leftBytes;
+  }
+  return sums;
+}
 
 export class SaveJobs {
   readonly #context: SaverContext;
@@ -76,13 +96,15 @@ export class SaveJobs {
     }
     // Ended jobs are forgotten. So the next request repeats a job that has failed, or whose response was lost.
     for (const result of results) jobs.delete(partitionKey(result));
-    return savePartitionsResponse({ partitions: results });
+    return savePartitionsResponse({ partitions: results, ...measure(asked) });
   }
 
   #start(pointId: string, partition: SavePartitionsRequestPartition): SaveJob {
     const { topicId, index } = partition;
+    const progress = { leftBytes: 0 };
     const job: SaveJob = {
-      ended: this.#save(pointId, partition).then(
+      progress,
+      ended: this.#save(pointId, partition, progress).then(
         (saved) => {
           job.result = { topicId, index, saved, problem: '' };
         },
@@ -100,6 +122,7 @@ export class SaveJobs {
   async #save(
     pointId: string,
     { topicId, index, previous, historyBytes }: SavePartitionsRequestPartition,
+    progress: SaveProgress,
   ): Promise<Uint8Array> {
     const jobs = this.#jobs;
     const notes = this.#notes;
@@ -118,7 +141,8 @@ export class SaveJobs {
       note: notes.of(leader),
       previous: previous === null ? undefined : decodeSaved(previous),
     };
-    const saved = await new PartitionSaver(this.#context, order).save();
+    progress.saver = new PartitionSaver(this.#context, order);
+    const saved = await progress.saver.save();
     notes.unpin(leader.stored);
     const files = await this.#context.store.inSlices(PointFileList.from(saved.files));
     const writer = new Writer(256);

@@ -6,7 +6,9 @@
 //   copying    ask the leaders to append the records (`fill-jobs.ts`)      `progress`, or `publish` the topic under its name
 //   ended      wait, so that the client can read the result                `forget` the restore
 
+import type { BackupProgress } from '../../../../common/admin-api/backup-progress.ts';
 import type { BrokerId } from '../../../../common/base/brand.ts';
+import { PaceMeter } from '../../../../common/flow/pace-meter.ts';
 import { expiryTime } from '../../../../common/port/clock.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type {
@@ -47,6 +49,8 @@ export class TopicRestoreDriver {
   readonly #options: TopicRestoreDriverOptions;
   /** The ids of the restores whose step is running. */
   readonly #busy = new Set<number>();
+  /** By the id of each restore that copies. */
+  #paces = new Map<number, PaceMeter>();
 
   constructor(options: TopicRestoreDriverOptions) {
     this.#options = options;
@@ -54,10 +58,30 @@ export class TopicRestoreDriver {
 
   /** Called once a second. */
   tick(): void {
-    const { metadata, isActive } = this.#options;
-    if (!isActive()) return;
-    for (const restore of topicRestoresIn(metadata.image()))
+    const { bucket, metadata, isActive } = this.#options;
+    const earlier = this.#paces;
+    this.#paces = new Map();
+    for (const restore of isActive() ? topicRestoresIn(metadata.image()) : []) {
+      if (restore.phase === 'copying') {
+        const pace = earlier.get(restore.id) ?? new PaceMeter(bucket.ports.clock);
+        pace.sample(restore.restoredOffsets);
+        this.#paces.set(restore.id, pace);
+      }
       if (!this.#busy.has(restore.id)) void this.#advance(restore);
+    }
+  }
+
+  progress(): BackupProgress[] {
+    const image = this.#options.metadata.image();
+    return topicRestoresIn(image).flatMap(({ id, name, phase, restoredOffsets: done }) => {
+      const pace = this.#paces.get(id);
+      if (pace === undefined || phase !== 'copying') return [];
+      const total = restoredOffsetsOf(image, name).reduce(
+        (sum, one) => sum + one.endOffset - one.startOffset,
+        0,
+      );
+      return { kind: 'topic', name, done, total, ...pace.pace(done, total) };
+    });
   }
 
   async #advance(restore: TopicRestore): Promise<void> {

@@ -9,6 +9,7 @@
 //
 // The metadata and the ends of the logs are the only state, so a restore survives a change of any leader.
 
+import type { BackupProgress } from '../../../../common/admin-api/backup-progress.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';
 import { DecompressionError } from '../../../../common/port/compression.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -93,6 +94,10 @@ export class TopicRestores {
       const errorMessage = (error as Error).message;
       return describeSavedOffsetsResponse({ errorCode: errorCode.UNKNOWN_SERVER_ERROR, errorMessage });
     }
+  }
+
+  progress(): BackupProgress[] {
+    return this.#driver.progress();
   }
 
   start(): void {

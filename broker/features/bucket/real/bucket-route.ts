@@ -17,6 +17,15 @@ const problemSchema = Type.Object({
   since: time,
 });
 
+const progressSchema = Type.Object({
+  kind: Type.String({ description: 'point: a restore point. topic: the restore of a topic.' }),
+  name: Type.String({ description: 'The number of the point, or the name of the topic.' }),
+  done: Type.Integer({ description: 'Bytes of a point, or offsets of a topic.' }),
+  total: Type.Integer(),
+  perSecond: Type.Optional(Type.Integer({ description: 'The mean of the last minute.' })),
+  remainingMs: Type.Optional(Type.Integer()),
+});
+
 const routeSchema = {
   operationId: 'getBucket',
   summary: 'The state of the bucket, as this broker sees it',
@@ -74,6 +83,11 @@ const routeSchema = {
             description:
               'Other clusters with restore points under the same prefix, each with the time of its newest point. Only the active controller knows them.',
           },
+        ),
+        progress: Type.Optional(
+          Type.Array(progressSchema, {
+            description: 'The work that runs. Missing if there is none. Only the active controller knows it.',
+          }),
         ),
       }),
       description: 'Also if there is no bucket, or if it has a problem.',
