@@ -1,4 +1,6 @@
 /** `caudal cluster status` */
+import { type BackupProgress, backupProgressText } from '../../common/admin-api/backup-progress.ts';
+import { printable } from '../../common/base/printable.ts';
 import { sleep } from '../../common/port/timers.ts';
 import type { DescribeBalanceResponse } from '../../common/protocol/generated/describe-balance.ts';
 import { describeQuorumApi } from '../../common/protocol/generated/describe-quorum.ts';
@@ -7,6 +9,7 @@ import { balanceIfAny } from '../../client/admin/balance/optional-balance.ts';
 import { type ClusterStatus, clusterStatus } from '../../client/admin/cluster-status.ts';
 import type { MirrorView } from '../../client/admin/mirrors.ts';
 import { scrubStatuses } from '../../client/admin/repair/scrub-statuses.ts';
+import { backupProgress } from '../../client/admin/restore-points.ts';
 import {
   type KeptStatus,
   keptStatus,
@@ -18,6 +21,7 @@ import { topicsText } from '../mirror/words.ts';
 import { mirrorStatusLine, mirrorSummary, mirrorsToMention } from '../mirror/mentions.ts';
 import { printMessage } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
+import { type AdminChoice, withStartProgress } from './starting-broker.ts';
 import { statusText } from './status-text.ts';
 
 /** The remaining time of a move comes from two measurements. */
@@ -25,21 +29,30 @@ const measuringMs = 1_000;
 
 export async function statusCommand(
   cluster: Cluster,
-  options: { readonly output: OutputForm },
+  options: AdminChoice & { readonly output: OutputForm },
 ): Promise<void> {
-  let status = await clusterStatus(cluster);
+  let status = await clusterStatus(cluster).catch(async (error: unknown) => {
+    throw await withStartProgress(error, options);
+  });
   if (status.moves.length > 0) {
     await sleep(cluster.ports.timers, measuringMs);
     status = await clusterStatus(cluster, status);
   }
   const mirrors = await mirrorsToMention(cluster);
-  const running = status.brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id);
-  const [kept, scrubs] = await Promise.all([keptStatus(cluster), scrubStatuses(cluster, running)]);
-  const extras = { ...kept, balance: await balanceBeside(cluster, status) };
+  const running = runningIds(status);
+  const [kept, scrubs, backups] = await Promise.all([
+    keptStatus(cluster),
+    scrubStatuses(cluster, running),
+    backupProgress(cluster, running),
+  ]);
+  const extras = { ...kept, backups, balance: await balanceBeside(cluster, status) };
   process.stdout.write(await renderStatus(options.output, { ...status, scrubs }, mirrors, extras));
   if (await lacksController(cluster, status))
     printMessage('the metadata quorum has no leader, so this is only the last state that the broker knows');
 }
+
+export const runningIds = ({ brokers }: ClusterStatus): number[] =>
+  brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id);
 
 /** A single broker has no quorum, and needs none. */
 const lacksController = async (cluster: Cluster, { quorum }: ClusterStatus): Promise<boolean> =>
@@ -54,6 +67,7 @@ export const balanceBeside = async (
 
 interface StatusExtras extends KeptStatus {
   readonly balance?: DescribeBalanceResponse | undefined;
+  readonly backups?: readonly BackupProgress[];
 }
 
 const ofProtocol = {
@@ -69,11 +83,13 @@ const keptStatusLine = ({ topics, expiresAtMs }: KeptSummary): string =>
 const pointsStatusLine = ({ oldestMs, newestMs }: PointReach): string =>
   `Restore points reach back to ${timeText(oldestMs)}. The newest is of ${timeText(newestMs)}.\n`;
 
+const backupLine = (progress: BackupProgress): string => `${printable(backupProgressText(progress))}.\n`;
+
 export const renderStatus = (
   form: OutputForm,
   status: ClusterStatus,
   mirrors: readonly MirrorView[],
-  { kept, ownerProblem, restorePoints, lacksPoint, balance }: StatusExtras = {},
+  { kept, ownerProblem, restorePoints, lacksPoint, balance, backups = [] }: StatusExtras = {},
 ): Promise<string> =>
   render(form, {
     value: {
@@ -83,6 +99,7 @@ export const renderStatus = (
       ...(balance && { balance: { ...balance, ...ofProtocol } }),
       ...(kept && { kept }),
       ...(restorePoints && { restorePoints }),
+      ...(backups.length > 0 && { backupProgress: backups }),
       ...(ownerProblem && { bucketProblem: ownerProblem }),
     },
     names: () => status.brokers.map(({ id }) => String(id)),
@@ -90,7 +107,8 @@ export const renderStatus = (
       statusText(status, balance, form === 'wide') +
       (mirrors.length === 0 ? '' : `\n${mirrors.map(mirrorStatusLine).join('')}`) +
       (restorePoints ? `\n${pointsStatusLine(restorePoints)}` : '') +
-      (lacksPoint
+      (backups.length === 0 ? '' : `\n${backups.map(backupLine).join('')}`) +
+      (lacksPoint && backups.length === 0
         ? '\nThe cluster has no restore point yet. `caudal check bucket` shows if its bucket works.\n'
         : '') +
       (kept ? `\n${keptStatusLine(kept)}` : '') +

@@ -2,9 +2,16 @@
 import { Command, Option } from 'commander';
 
 import type { RebalanceOptions } from '../cluster/rebalance.ts';
+import type { AdminChoice } from '../cluster/starting-broker.ts';
 import { UsageError } from '../terminal/failure.ts';
 import { type ClusterVerbOptions, newClientCommand, withCluster } from './client-options.ts';
 import { collect } from './parsers.ts';
+
+const adminOption = (): Option =>
+  new Option(
+    '--admin <address>',
+    'HOST:PORT or URL of the admin endpoint, which shows the progress of a restore while the broker refuses connections (default: $CAUDAL_ADMIN_LISTENER, or port 9644 beside port 9092)',
+  );
 
 export function clusterCommand(): Command {
   return new Command('cluster')
@@ -21,18 +28,20 @@ export function clusterCommand(): Command {
       newClientCommand(
         'status',
         'show the quorum, the brokers with their load, and partitions that need attention or are being reassigned',
-      ).action(async (options: ClusterVerbOptions) => {
-        const { statusCommand } = await import('../cluster/status.ts');
-        await withCluster(options, (cluster) => statusCommand(cluster, options));
-      }),
+      )
+        .addOption(adminOption())
+        .action(async (options: ClusterVerbOptions & AdminChoice) => {
+          const { statusCommand } = await import('../cluster/status.ts');
+          await withCluster(options, (cluster) => statusCommand(cluster, options));
+        }),
     )
     .addCommand(
-      newClientCommand('watch', 'show the status again every second, until Ctrl-C').action(
-        async (options: ClusterVerbOptions) => {
+      newClientCommand('watch', 'show the status again every second, until Ctrl-C')
+        .addOption(adminOption())
+        .action(async (options: ClusterVerbOptions & AdminChoice) => {
           const { watchCommand } = await import('../cluster/watch.ts');
           await withCluster(options, (cluster) => watchCommand(cluster, options));
-        },
-      ),
+        }),
     )
     .addCommand(rebalanceVerb())
     .addCommand(

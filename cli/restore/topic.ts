@@ -15,8 +15,10 @@ import {
 } from '../../client/admin/topic-restore.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError, KafkaClientError } from '../../client/errors.ts';
+import { figuresText } from '../../common/admin-api/backup-progress.ts';
 import { printable } from '../../common/base/printable.ts';
 import { resumeTopicCommand } from '../../common/admin-api/retention-pause.ts';
+import { PaceMeter } from '../../common/flow/pace-meter.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { CommandError, printMessage } from '../terminal/failure.ts';
 import { countText } from '../terminal/progress.ts';
@@ -46,9 +48,12 @@ const isoTime = (ms: number): string => new Date(ms).toISOString();
 const missingLine = ({ partition, from, end }: MissingOffsets): string =>
   `partition ${partition}: offsets ${from} to ${end - 1}`;
 
-function progressText({ plan, restoredOffsets, totalOffsets, problem }: TopicRestoreProgress): string {
+function progressText(
+  { plan, restoredOffsets: done, totalOffsets: total, problem }: TopicRestoreProgress,
+  meter: PaceMeter,
+): string {
   if (plan === undefined) return 'looking for the records in the bucket';
-  const counts = `${countText(restoredOffsets)} of ${countText(totalOffsets)} offsets`;
+  const counts = figuresText({ kind: 'topic', done, total, ...meter.pace(done, total) });
   return `restoring ${plan.name} from point ${plan.point}: ${counts}${problem === '' ? '' : `; ${problem}`}`;
 }
 
@@ -185,10 +190,12 @@ async function restore(
 ): Promise<RestoredTopic> {
   const { as, id: topicId, allowMissing: allowsMissing, config: configs } = options;
   const point = await pointOf(cluster, topic, options);
+  const meter = new PaceMeter(cluster.ports.clock);
   return withProgress((show) =>
-    restoreTopic(cluster, { topic, as, point, topicId, allowsMissing, configs }, (progress) =>
-      show(() => progressText(progress)),
-    ),
+    restoreTopic(cluster, { topic, as, point, topicId, allowsMissing, configs }, (progress) => {
+      if (progress.plan !== undefined) meter.sample(progress.restoredOffsets);
+      show(() => progressText(progress, meter));
+    }),
   );
 }
 

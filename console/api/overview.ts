@@ -1,6 +1,7 @@
 /** The state of the whole cluster in one response. A value that is unknown is absent. */
 import { Type } from 'typebox';
 
+import type { BackupProgress } from '../../common/admin-api/backup-progress.ts';
 import { type GroupSummary, groupSummarySchema } from './groups.ts';
 import { type Gap, gapsSchema, type Series, seriesSchema } from './sampled.ts';
 import { int64, part, schema, type Schema, text } from './schema.ts';
@@ -112,6 +113,22 @@ export const moveProgressSchema: Schema<MoveProgress> = schema(
   }),
 );
 
+export type BackupWork = Omit<BackupProgress, 'done' | 'total'> & {
+  readonly done: string;
+  readonly total: string;
+};
+
+const backupWorkSchema: Schema<BackupWork> = schema(
+  Type.Object({
+    kind: Type.Enum(['point', 'topic', 'cluster']),
+    name: text('The number of the restore point, or the name of the restored topic.'),
+    done: int64('Bytes of a point, or offsets of a topic.'),
+    total: int64('For a point, it is an estimate.'),
+    perSecond: Type.Optional(Type.Integer({ description: 'The mean of the last minute.' })),
+    remainingMs: Type.Optional(Type.Integer({ description: 'An estimate.' })),
+  }),
+);
+
 export interface ClusterOverview {
   readonly health: ClusterHealth;
   readonly brokerCount: number;
@@ -129,6 +146,7 @@ export interface ClusterOverview {
   readonly disks: DiskUsage[];
   readonly moves?: MoveProgress[] | undefined;
   readonly plannedMoveCount?: number | undefined;
+  readonly backups?: BackupWork[] | undefined;
   readonly gaps: readonly Gap[];
 }
 
@@ -159,6 +177,11 @@ export const overviewSchema: Schema<ClusterOverview> = schema(
       Type.Array(part(moveProgressSchema), { description: 'Absent if they are unknown.' }),
     ),
     plannedMoveCount: Type.Optional(Type.Integer({ description: 'The moves that wait for their turn.' })),
+    backups: Type.Optional(
+      Type.Array(part(backupWorkSchema), {
+        description: 'The restore point and the restores of topics that run. Absent if there are none.',
+      }),
+    ),
     gaps: part(gapsSchema),
   }),
 );

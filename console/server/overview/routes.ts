@@ -7,6 +7,7 @@ import type { Routes } from '../http/routes.ts';
 import { knownMirrors } from '../mirrors/known-mirrors.ts';
 import { samplerOf } from '../sampler/sampler.ts';
 import { sumOf } from '../sampler/snapshot.ts';
+import { backupWorks } from './backups.ts';
 import { controllerFacts } from './controller-facts.ts';
 import { diskUsageOf } from './disks.ts';
 import { brokerCountOf, healthOf } from './health.ts';
@@ -23,9 +24,10 @@ export function overviewRoutes(routes: Routes): void {
     async handle({ identity }) {
       const sampler = samplerOf(identity);
       const snapshot = await sampler.snapshot();
-      const [facts, mirrors] = await Promise.all([
+      const [facts, mirrors, backups] = await Promise.all([
         controllerFacts(identity, snapshot),
         knownMirrors(identity, snapshot),
+        backupWorks(identity),
       ]);
       const topics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
       const internal = [...snapshot.topics.values()].filter(({ isInternal }) => isInternal);
@@ -51,6 +53,7 @@ export function overviewRoutes(routes: Routes): void {
         disks: diskUsageOf(snapshot),
         moves: facts.moves,
         plannedMoveCount: facts.balance?.plannedMoves,
+        backups,
         gaps: snapshot.silent,
       };
     },

@@ -15,6 +15,7 @@ import { ExpiryNotice, GroupCell, GroupState, lagColumns } from '../groups/marks
 import { KeptNotice } from '../kept/hint.tsx';
 import { QueuesCard } from '../queues/backlog.tsx';
 import { partitionTotals } from '../topics/sizes.ts';
+import { BackupsCard } from './backups.tsx';
 import { DisksCard } from './disks.tsx';
 import { HealthBanner } from './health.tsx';
 import { MovesCard } from './moves.tsx';
@@ -109,6 +110,7 @@ export default function Overview(): JSX.Element {
             <ExpiryNotice groups={[...overview.laggingGroups, ...overview.queues]} />
             <KeptNotice />
             <Figures overview={overview} />
+            {overview.backups && <BackupsCard works={overview.backups} />}
             {userTopicCount(overview) === 0 && <FirstSteps />}
             <LaggingCard overview={overview} />
             <QueuesCard groups={overview.queues} />
