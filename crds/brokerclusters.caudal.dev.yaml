@@ -162,8 +162,8 @@ spec:
                       x-kubernetes-int-or-string: true
                       maxLength: 32
                       minimum: 1
-                      description: A volume that is more than 75 % full is expanded by at least half, up to this size. If omitted, the
-                        condition StorageHasRoom only warns.
+                      description: A volume that is more than 75 % full is expanded by at least half, up to this size. So is one that is too
+                        small for a restore from the bucket. If omitted, the condition StorageHasRoom only warns.
                       x-kubernetes-validations:
                         - rule: type(self) == int ||
                             self.matches(r'^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
@@ -1692,6 +1692,42 @@ spec:
                     - reachesUpTo
                     - olderPartitions
                   description: The last restore of this cluster from its bucket.
+                backupProgress:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      kind:
+                        type: string
+                        enum:
+                          - RestorePoint
+                          - TopicRestore
+                          - ClusterRestore
+                        description: "RestorePoint: a point is being written. The others are restores."
+                      name:
+                        type: string
+                        maxLength: 249
+                        description: The number of the point, or the name of the topic.
+                      percent:
+                        type: integer
+                        format: int32
+                        description: The share that is done. The entry changes when this does, and when the work stops or goes on.
+                      secondsLeft:
+                        type: integer
+                        format: int32
+                        description: Remaining time at the rate of the last minute. Missing while nothing advances.
+                      message:
+                        type: string
+                        maxLength: 512
+                        description: The amounts, the rate and the remaining time, for people.
+                    required:
+                      - kind
+                      - percent
+                      - message
+                    description: A restore point or a restore that runs.
+                  x-kubernetes-list-type: atomic
+                  description: The progress of the restore point and of the restores that run.
+                  maxItems: 16
                 work:
                   type: object
                   properties:

@@ -4,6 +4,7 @@
  */
 import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
+import type { RestoreProgress } from '../../common/admin-api/restore-progress.ts';
 import type { DescribeBalanceResponse } from '../../common/protocol/generated/describe-balance.ts';
 import type { IntegerMap } from '../api/schema.ts';
 import type { KeyPair } from '../runtime/cryptography.ts';
@@ -38,6 +39,8 @@ export interface BrokerIdentity {
   readonly health: string;
   /** True if the broker reports that a restart can fix its problem. */
   readonly restartHelps: boolean;
+  /** Set while the broker restores from a bucket. Releases before 0.6.0 do not report it. */
+  readonly restore?: RestoreProgress;
 }
 
 /** The format of a setting's values. */
@@ -81,6 +84,8 @@ export interface BrokerDisk {
 export interface VolumeSpace {
   readonly totalBytes: number;
   readonly freeBytes: number;
+  /** Set while the broker waits for this free space, to restore from a bucket. */
+  readonly neededBytes?: number;
 }
 
 export interface BrokerAdmin {

@@ -190,6 +190,15 @@ export class FactGatherer {
     brokers: readonly BrokerFacts[],
   ): Promise<readonly BrokerFacts[]> {
     const found = brokers.map(async (broker) => {
+      // A broker that restores has no Kafka listener yet.
+      const {
+        wait,
+        volumeBytes: totalBytes,
+        freeBytes = 0,
+        neededBytes = 0,
+      } = broker.identity?.restore ?? {};
+      if (wait?.reason === 'space' && totalBytes !== undefined)
+        return { ...broker, space: { totalBytes, freeBytes, neededBytes } };
       const answer = mayGrow(cluster, pools) ? broker.identity : broker.settings;
       const address = answer && addressOf(cluster, broker.pod);
       return { ...broker, space: address && (await responseOf(this.#admin.space(address))) };

@@ -3,6 +3,7 @@
  *
  * - A nearly full volume grows, up to `maxSize`. Each step waits until the file system has followed the last one.
  * - A step adds a half. It adds more in a cloud that delays the next change, but at most quadruples the volume.
+ * - A volume whose broker waits for space to restore grows in one step, unless even `maxSize` is too small.
  * - A smaller volume follows the largest of its pool. Otherwise the balancer would spare its disk, and it would never become nearly full.
  * - A request that the storage has not granted is lowered with the spec. Kubernetes allows that only to a size above that of the volume.
  */
@@ -83,11 +84,21 @@ export const isNearlyFull = (space: VolumeSpace): boolean =>
 export const fileSystemMatches = (claim: PersistentVolumeClaim, { totalBytes }: VolumeSpace): boolean =>
   Math.abs(totalBytes / sizeBytes(capacityOf(claim)) - 1) <= 0.25;
 
+const roundedUp = (bytes: number): string =>
+  bytes < 2 ** 30 ? `${Math.ceil(bytes / 2 ** 20)}Mi` : `${Math.ceil(bytes / 2 ** 30)}Gi`;
+
 function stepOf(present: number, isDelayed: boolean): string {
   const least = Math.max(present * growthFactor, isDelayed ? present + delayedStepBytes : 0);
-  const bytes = Math.min(least, present * growthFactorMax);
-  return bytes < 2 ** 30 ? `${Math.ceil(bytes / 2 ** 20)}Mi` : `${Math.ceil(bytes / 2 ** 30)}Gi`;
+  return roundedUp(Math.min(least, present * growthFactorMax));
 }
+
+/** The size at which the restore of a waiting broker leaves a third of its volume free, so that the next step is not due at once. */
+export const restoreSize = (space: VolumeSpace): string =>
+  roundedUp((usedBytesOf(space) + (space.neededBytes ?? 0)) * growthFactor);
+
+/** False if the restore of a waiting broker would not fit into a volume of this size either. */
+export const restoreFits = (claim: PersistentVolumeClaim, space: VolumeSpace, size: VolumeSize): boolean =>
+  space.freeBytes + sizeBytes(size) - sizeBytes(capacityOf(claim)) >= (space.neededBytes ?? 0);
 
 /** Returns the next size of a volume that must grow. Without `pool`, it is the smallest step. */
 export function grownSize(
@@ -99,9 +110,12 @@ export function grownSize(
   const present = sizeBytes(capacityOf(claim));
   if (maxSize === undefined || present >= sizeBytes(maxSize) || isGrowing(claim)) return undefined;
   if (space === undefined || !fileSystemMatches(claim, space)) return undefined;
+  // A cloud may delay the next change by hours, so a step that cannot help would hold up the one that does.
+  if (!restoreFits(claim, space, maxSize)) return undefined;
   const isDelayed = pool !== undefined && (isEbs(claim) || isGoogleDisk(claim));
   const wanted = largestOf([
     isNearlyFull(space) ? stepOf(present, isDelayed) : 0,
+    space.neededBytes === undefined ? 0 : restoreSize(space),
     // The balancer treats all disks alike while they are at most half full.
     pool !== undefined && pool.usedBytesMax * 2 > space.totalBytes ? pool.size : 0,
   ]);

@@ -9,6 +9,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 
+import type { RestoreProgress } from '../../common/admin-api/restore-progress.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 
 const timeoutMsDefault = 10_000;
@@ -99,6 +100,7 @@ export interface Health {
   readonly reasons: readonly string[];
   /** True if a check reports that a restart can fix it. */
   readonly restartHelps: boolean;
+  readonly restore: RestoreProgress | undefined;
 }
 
 /** Reads a health endpoint. Status 503 is a valid result: the broker is not healthy. Rejects with BrokersUnavailableError. */
@@ -112,6 +114,7 @@ export async function healthAt(url: string, path: string, options: AskOptions = 
     state: status >= 400 ? 'failed' : wrong.length > 0 ? 'degraded' : 'ok',
     reasons: wrong.map((part) => `${String(part['name'])}: ${String(part['reason'])}`),
     restartHelps: wrong.some((part) => part['restartHelps'] === true),
+    restore: wrong.find((part) => 'restore' in part)?.['restore'] as RestoreProgress | undefined,
   };
 }
 

@@ -150,6 +150,7 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
       serving: health.state !== 'failed',
       health: health.reasons.join('; '),
       restartHelps: health.restartHelps,
+      ...(health.restore && { restore: health.restore }),
     };
   }
 

@@ -36,6 +36,8 @@ import {
   type CloneSpec,
   cloneSpec,
   pointPattern,
+  type BackupProgressStatus,
+  backupProgressStatus,
   type RestoreStatus,
   restoreStatus,
 } from './bucket.ts';
@@ -148,6 +150,7 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly restorePointTime?: string;
   readonly oldestRestorePointTime?: string;
   readonly restore?: RestoreStatus;
+  readonly backupProgress?: readonly BackupProgressStatus[];
   readonly work?: WorkStatus;
   readonly balance?: BalanceStatus;
   readonly brokers?: readonly BrokerStatus[];
@@ -263,7 +266,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         maxSize: optional(
           quantity({
             description:
-              'A volume that is more than 75 % full is expanded by at least half, up to this size. If omitted, the condition StorageHasRoom only warns.',
+              'A volume that is more than 75 % full is expanded by at least half, up to this size. So is one that is too small for a restore from the bucket. If omitted, the condition StorageHasRoom only warns.',
           }),
         ),
         className: optional(
@@ -471,6 +474,7 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
     restorePointTime: optional(time({ description: 'Time of the newest restore point in the bucket.' })),
     oldestRestorePointTime: optional(time({ description: 'The earliest time for a point-in-time restore.' })),
     restore: optional(restoreStatus),
+    backupProgress: optional(backupProgressStatus),
     work: optional(workStatus),
     balance: optional(balanceStatus),
     brokers: optional(keyedList(broker, { description: 'The brokers.', maxItems: 1000, keys: ['pod'] })),

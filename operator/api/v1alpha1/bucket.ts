@@ -1,5 +1,5 @@
 /** The bucket of a BrokerCluster, for old records and restore points, and the status of a restore from it. */
-import { type CelRule, type Field, fields, int32, optional, text, time, word } from '../schema.ts';
+import { type CelRule, type Field, fields, int32, list, optional, text, time, word } from '../schema.ts';
 
 export interface WorkloadIdentitySpec {
   readonly clientId?: string;
@@ -197,6 +197,47 @@ export interface RestoreStatus {
   readonly olderPartitions: number;
   readonly incompletePartitions?: number;
 }
+
+export interface BackupProgressStatus {
+  readonly kind: 'RestorePoint' | 'TopicRestore' | 'ClusterRestore';
+  readonly name?: string;
+  readonly percent: number;
+  readonly secondsLeft?: number;
+  readonly message: string;
+}
+
+export const backupProgressMax = 16;
+
+export const backupProgressStatus: Field<readonly BackupProgressStatus[]> = list(
+  fields<BackupProgressStatus>(
+    {
+      kind: word<BackupProgressStatus['kind']>(['RestorePoint', 'TopicRestore', 'ClusterRestore'], {
+        description: 'RestorePoint: a point is being written. The others are restores.',
+      }),
+      name: optional(
+        text({ description: 'The number of the point, or the name of the topic.', maxLength: 249 }),
+      ),
+      percent: int32({
+        description:
+          'The share that is done. The entry changes when this does, and when the work stops or goes on.',
+      }),
+      secondsLeft: optional(
+        int32({
+          description: 'Remaining time at the rate of the last minute. Missing while nothing advances.',
+        }),
+      ),
+      message: text({
+        description: 'The amounts, the rate and the remaining time, for people.',
+        maxLength: 512,
+      }),
+    },
+    { description: 'A restore point or a restore that runs.' },
+  ),
+  {
+    description: 'The progress of the restore point and of the restores that run.',
+    maxItems: backupProgressMax,
+  },
+);
 
 export const restoreStatus: Field<RestoreStatus> = fields<RestoreStatus>(
   {

@@ -33,7 +33,7 @@ import type { ClusterPlan } from '../plan/plan.ts';
 import { allMigrationWords } from '../plan/pool-volumes.ts';
 import { classWords, deletedClaimWords, isUnbound, type RefusedVolumeChange } from '../plan/storage-plan.ts';
 import { lossSummary, restoreSummary } from './recovery-summary.ts';
-import { growthSummary } from './volume-status.ts';
+import { growthSummary, restoreSpaceSummary } from './volume-status.ts';
 import { wrongRackWords, zoneSummary } from './zone-summary.ts';
 import { refusesWrites } from '../../../common/admin-api/broker-problem.ts';
 import { withClusterProgress } from './progress.ts';
@@ -412,6 +412,7 @@ function foundSummary(input: SummaryInput): Summary | undefined {
     lostVolumeSummary(input) ??
     surroundingsSummary(input) ??
     zoneSummary(cluster, facts) ??
+    restoreSpaceSummary(cluster, facts, input.outcome.refusedVolumeChange) ??
     restoreSummary(cluster, facts) ??
     serviceSummary(input) ??
     settingsSummary(input) ??

@@ -32,6 +32,7 @@ import { nodeTlsIn, reachedNodeTls, runningAnnotations } from '../security/node-
 import type { ClusterPlan } from '../plan/plan.ts';
 import { usedAnnotationsOf } from '../plan/recovery.ts';
 import { clientNamesCondition } from './authority-status.ts';
+import { backupProgressOf } from './backup-progress.ts';
 import { balanceStatusOf } from './balance-status.ts';
 import { scaleFieldsOf } from './scale-status.ts';
 import { bucketCondition, restoreFieldsOf, sharingCondition } from './bucket-status.ts';
@@ -204,6 +205,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     ...(reconciledBy === undefined ? {} : { operatorVersion: reconciledBy }),
     ...(featureLevels && { featureLevels }),
     ...restoreFieldsOf(cluster, facts.brokers, clusterId),
+    ...backupProgressOf(facts.brokers, before),
     ...(work === undefined ? {} : { work }),
     ...(balance && { balance }),
     brokers,

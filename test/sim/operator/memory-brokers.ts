@@ -15,6 +15,7 @@ import {
 import { settingLayers } from '../../../operator/broker-cluster/settings/setting-layers.ts';
 import type { BucketStatus } from '../../../common/admin-api/bucket-status.ts';
 import type { BrokerOverview, ClusterOverview } from '../../../common/admin-api/cluster-overview.ts';
+import type { RestoreProgress } from '../../../common/admin-api/restore-progress.ts';
 import type { StoppingLoss } from '../../../common/admin-api/stopping-loss.ts';
 import {
   type DescribeBalanceResponse,
@@ -86,6 +87,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   #syncMs = 300;
   /** Returns the reason why the broker with this id is not ready; empty if it is ready. */
   unreadiness: (id: number) => string = () => '';
+  /** The progress that the broker with this id reports while it restores from the bucket. */
+  restoreOf: (id: number) => RestoreProgress | undefined = () => undefined;
   /** Settings that the brokers reject in a check, as those of an older release do. */
   unknownSettings: readonly string[] = [];
   /** The same as `losses` for several brokers that would stop together. */
@@ -184,7 +187,9 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
 
   async identity({ host }: BrokerAddress): Promise<BrokerIdentity> {
     const { id, clusterId = 'the-cluster' } = this.#at(host);
+    const restore = this.restoreOf(id);
     return {
+      ...(restore && { restore }),
       id,
       clusterId,
       version: '1.0.0',
