@@ -7,10 +7,16 @@ import { keepsAll, type SentBatch, type SentTransaction, type TopicPromise } fro
 
 const place = { topic: 'orders', partition: 0 };
 
-function historyWith(promise: Partial<TopicPromise> = {}) {
+function historyWith(promise: Partial<TopicPromise> = {}, hasReplicas = true) {
   const time = { nowMs: 0 };
   const promiseOf = (): TopicPromise => ({ ...keepsAll, ...promise });
-  const history = new ClientHistory({ time, promiseOf, producerMs: 1_000, count: () => undefined });
+  const history = new ClientHistory({
+    time,
+    promiseOf,
+    producerMs: 1_000,
+    hasReplicas,
+    count: () => undefined,
+  });
   const send = (transaction?: SentTransaction): SentBatch =>
     history.send({ place, writer: 'writer', transaction }, [
       { key: 'key', value: 'value', timestamp: simEpochMs },
@@ -34,6 +40,21 @@ test('a batch is stored again only after the expiry of its producer, and once fo
   time.nowMs = 1_000;
   history.acknowledged(batch, 1);
   assert.throws(() => history.acknowledged(batch, 2), /twice/);
+});
+
+test('a replica may store a batch again only after the deletion of all its records', () => {
+  for (const hasReplicas of [true, false]) {
+    const { history } = historyWith({}, hasReplicas);
+    const content = { key: 'key', value: 'value', timestamp: simEpochMs };
+    const batch = history.send({ place, writer: 'writer', transaction: undefined }, [content, content]);
+    batch.attempts = 2;
+    history.acknowledged(batch, 0);
+    history.sawStart(place, 1);
+    assert.throws(() => history.acknowledged(batch, 2), /twice/);
+    history.sawStart(place, 2);
+    if (hasReplicas) history.acknowledged(batch, 2);
+    else assert.throws(() => history.acknowledged(batch, 2), /twice/);
+  }
 });
 
 test('a deletion excuses no record that was missing before its request', () => {

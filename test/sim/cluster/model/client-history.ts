@@ -32,6 +32,8 @@ export interface ClientHistoryOptions {
   readonly promiseOf: (topic: string) => TopicPromise;
   /** `producer.id.expiration.ms` */
   readonly producerMs: number;
+  /** False for a single broker. */
+  readonly hasReplicas: boolean;
   readonly count: (name: string, times?: number) => void;
 }
 
@@ -183,12 +185,21 @@ export class ClientHistory {
     const { id, offsets, batch } = record;
     if (offsets.includes(offset)) return;
     if (offsets.length > 0) {
-      const { time, producerMs, count } = this.#options;
-      const mayBeForgotten = batch.transaction === undefined && time.nowMs - batch.sentAtMs >= producerMs;
-      if (!mayBeForgotten || offsets.length >= batch.attempts)
+      const excuse = offsets.length < batch.attempts ? this.#excuseOfRetry(partition, record) : undefined;
+      if (excuse === undefined)
         throw new Violation(`${partition.name} has ${id} twice: at ${offsets.join(', ')} and ${offset}`);
-      count('excuse: retry after producer.id.expiration.ms');
+      this.#options.count(`excuse: ${excuse}`);
     }
     partition.put(record, offset);
+  }
+
+  /** Why a leader may not know the earlier attempt. A replica that was copied after its deletion has never seen it. */
+  #excuseOfRetry({ start }: SeenPartition, record: SentRecord): string | undefined {
+    const { time, producerMs, hasReplicas } = this.#options;
+    const { records, transaction, sentAtMs } = record.batch;
+    if (transaction === undefined && time.nowMs - sentAtMs >= producerMs)
+      return 'retry after producer.id.expiration.ms';
+    const batchEnd = record.offsets.at(-1)! + records.length - records.indexOf(record);
+    return hasReplicas && batchEnd <= start ? 'retry of a deleted batch' : undefined;
   }
 }
