@@ -8,7 +8,7 @@
 // 4. The directory is synced before records of a new segment are acknowledged.
 // 5. A truncation and a stop wait for the run.
 // 6. Unsynced bytes count for backpressure.
-// 7. After each fsync, the write-ahead log gets the synced offset. A recovery reports an invalid batch below it as damage.
+// 7. After each fsync, the write-ahead log gets the synced offset and the leader epochs. A recovery reports an invalid batch below it as damage.
 
 import { assert } from '../../common/base/assert.ts';
 import type { Offset } from '../../common/base/brand.ts';
@@ -26,6 +26,8 @@ import type { WriteAheadLog } from './wal/write-ahead-log.ts';
  * cloud volume, so with four, the smallest runs would be slower than two copies.
  */
 const syncsMax = 8;
+/** Only a follower that catches up has more leader epochs since its checkpoint, and its leader has all those batches. */
+const loggedEpochsMax = 8;
 
 /** The parts of `LogStore` that the bypass uses. */
 interface BypassingStore {
@@ -142,7 +144,8 @@ export class WalBypass {
     run.batches -= batches;
     this.pendingBytes -= bytes;
     this.syncedBytes += bytes;
-    wal.synced(stored.walClient!, end);
+    const epochs = stored.log.epochs.pairs.covering(stored.log.checkpoints.trustedEnd, end, loggedEpochsMax);
+    wal.synced(stored.walClient!, { end, epochs });
     if (wal.needsRelease(run.bytes)) this.#store.askForCheckpoint();
     if (run.bytes === 0 || this.#logRest(run, end)) this.#end(run);
     else this.#waiting.add(run);

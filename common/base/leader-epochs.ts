@@ -8,7 +8,7 @@ export interface EpochStart {
   readonly startOffset: Offset;
 }
 
-type EpochPair = readonly [epoch: number, startOffset: number];
+export type EpochPair = readonly [epoch: number, startOffset: number];
 
 /** An immutable list without an object for each entry. An old broker has 650,000 entries, and its checkpoints share them. */
 export class EpochPairs {
@@ -51,6 +51,15 @@ export class EpochPairs {
   below(offset: number): EpochPairs {
     const count = this.countBelow(offset);
     return count === this.length ? this : new EpochPairs(this.numbers.slice(0, 2 * count));
+  }
+
+  /** The epochs with records in `[from, end)`: the last `countMax` of them. */
+  covering(from: number, end: number, countMax: number): EpochPair[] {
+    const count = this.countBelow(end);
+    const pairs: EpochPair[] = [];
+    for (let index = Math.max(0, this.countBelow(from + 1) - 1, count - countMax); index < count; index++)
+      pairs.push([this.epochAt(index), this.offsetAt(index)]);
+    return pairs;
   }
 
   /** It is kept, because checkpoints write the same list again and again. */

@@ -10,7 +10,7 @@ import type { Disk } from '../../../common/port/disk.ts';
 import type { IndexMark } from '../segment/segment-indexes.ts';
 import { replaceFileBy } from './atomic-file.ts';
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
-import { EpochPairs } from '../../../common/base/leader-epochs.ts';
+import { type EpochPair, EpochPairs } from '../../../common/base/leader-epochs.ts';
 
 export const recoveryCheckpointName = 'caudal-recovery-checkpoint';
 
@@ -47,7 +47,7 @@ export interface RecoveryPoint {
   /**
    * Leader epochs and their start offsets. They are stored here too, because `leader-epoch-checkpoint` is written without a sync.
    */
-  readonly epochs: EpochPairs | readonly (readonly [epoch: number, startOffset: number])[];
+  readonly epochs: EpochPairs | readonly EpochPair[];
   /** Base offsets of the segments with aborted transactions, and the checksum of each list. Missing if there are none. */
   readonly aborted?: readonly (readonly [segment: number, checksum: number])[];
   /** The durable index entries of `segment`. Missing if there are none. */
@@ -64,6 +64,7 @@ export interface UnfinishedRecovery {
   readonly point?: RecoveryPoint | undefined;
   readonly truncatedTo?: number;
   readonly syncedOffset?: number | undefined;
+  readonly syncedEpochs?: readonly EpochPair[] | undefined;
   readonly logged?: { readonly from: number; readonly end: number } | undefined;
 }
 

@@ -77,6 +77,7 @@ async function recover(
     point: recovery.point,
     truncatedTo: recovery.truncatedTo ?? Infinity,
     syncedOffset: recovery.syncedOffset,
+    syncedEpochs: recovery.syncedEpochs,
     loggedRange: async () => recovery.logged,
     logStartOffset,
   });

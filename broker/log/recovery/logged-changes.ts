@@ -3,6 +3,7 @@
 // A log takes no batch between a truncation and its checkpoint. So a truncation is either part of that checkpoint, and all entries before
 // it are outdated. Or no new batch follows it, and the start completes it. A drop counts as a truncation at offset 0.
 
+import type { EpochPair } from '../../../common/base/leader-epochs.ts';
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import type { WalEntry } from '../wal/wal-format.ts';
 import { type WalHistory, walKey } from '../wal/wal-history.ts';
@@ -16,6 +17,8 @@ export interface LoggedChanges {
   startOffset: number;
   /** The segments were durable below this offset, and no later truncation has removed these records. */
   syncedOffset: number;
+  /** The leader epochs of the last batches below that offset. Releases up to 0.5.0 log none. */
+  syncedEpochs?: readonly EpochPair[] | undefined;
 }
 
 export const noChanges: Readonly<LoggedChanges> = {
@@ -43,8 +46,10 @@ export async function changesIn(
     const changes = found.get(keyOf(entry)) ?? { ...noChanges };
     found.set(keyOf(entry), changes);
     if (entry.kind === 'start-offset') changes.startOffset = Math.max(changes.startOffset, entry.offset);
-    else if (entry.kind === 'synced') changes.syncedOffset = entry.offset;
-    else {
+    else if (entry.kind === 'synced') {
+      changes.syncedOffset = entry.offset;
+      changes.syncedEpochs = entry.epochs;
+    } else {
       const end = truncationOf(entry);
       changes.startOffset = Math.min(changes.startOffset, end);
       changes.syncedOffset = Math.min(changes.syncedOffset, end);

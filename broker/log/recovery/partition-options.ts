@@ -1,5 +1,7 @@
 // The facts about a partition that a start has from the checkpoints and the write-ahead log, before it opens the directory.
 
+import type { LeaderEpoch } from '../../../common/base/brand.ts';
+import type { EpochPair } from '../../../common/base/leader-epochs.ts';
 import type { WorkBudget } from '../../../common/port/turn-budget.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import type { NoteBudget } from '../producers/log-snapshots.ts';
@@ -32,6 +34,8 @@ export interface OpenPartitionOptions {
   readonly truncatedTo: number;
   /** The write-ahead log says that the segments were durable below this offset. */
   readonly syncedOffset?: number | undefined;
+  /** See `LoggedChanges`. */
+  readonly syncedEpochs?: readonly EpochPair[] | undefined;
   /** The first call of a start reads the write-ahead log. */
   readonly loggedRange?: () => Promise<LoggedRange | undefined>;
   readonly older?: OlderEntries | undefined;
@@ -53,6 +57,15 @@ export const trustedSnapshotsEnd = (options: OpenPartitionOptions): number =>
 /** A scan that ends below this offset has found damage. 0 if those records are deleted, because their segments may be gone. */
 export const syncedEnd = ({ syncedOffset = 0, logStartOffset }: OpenPartitionOptions): number =>
   syncedOffset > logStartOffset ? syncedOffset : 0;
+
+/** The leader epoch of a synced batch, if the write-ahead log has it. */
+export function syncedEpochOf(
+  { syncedOffset = 0, syncedEpochs = [] }: Pick<OpenPartitionOptions, 'syncedOffset' | 'syncedEpochs'>,
+  offset: number,
+): LeaderEpoch | undefined {
+  if (offset >= syncedOffset) return undefined;
+  return syncedEpochs.findLast(([, startOffset]) => startOffset <= offset)?.[0] as LeaderEpoch | undefined;
+}
 
 /** Offsets at which a batch of `segment` must end. The segment is not scanned yet, so its `nextOffset` is from the name of the next one. */
 export function knownEnds(

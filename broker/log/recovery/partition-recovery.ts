@@ -28,6 +28,7 @@ import {
   knownEnds,
   type OpenPartitionOptions,
   syncedEnd,
+  syncedEpochOf,
   trustedSnapshotsEnd,
 } from './partition-options.ts';
 import { syncReadBytesMax } from './recovery-reads.ts';
@@ -108,7 +109,9 @@ function applyBatch(recovery: Recovery, segment: Segment, { bytes, start }: Scan
   const baseOffset = batchBaseOffset(bytes, start) as Offset;
   // No checksum covers the leader epoch of a batch. If it is damaged, a later read finds that by the stored epochs.
   const isStored = baseOffset < durableEnd(recovery.options);
-  const stored = isStored ? recovery.storedEpochs?.epochFor(baseOffset) : undefined;
+  const stored = isStored
+    ? recovery.storedEpochs?.epochFor(baseOffset)
+    : syncedEpochOf(recovery.options, baseOffset);
   const epoch = stored ?? (Math.max(0, batchLeaderEpoch(bytes, start)) as LeaderEpoch);
   if (recovery.epochs.epochFor(baseOffset) !== epoch) {
     // Stored epochs after the previous batch have no records, or begin at a log start that the crash has undone.

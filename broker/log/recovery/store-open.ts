@@ -137,7 +137,7 @@ function optionsFor(opening: Opening, identity: PartitionIdentity): OpenPartitio
   const point = named?.topicId === identity.topicId ? named : undefined;
   const { foreign, wal } = opening.options;
   const { changes, older } = entriesOf(opening, keyOf(identity));
-  const { truncatedTo, syncedOffset } = changes;
+  const { truncatedTo, syncedOffset, syncedEpochs } = changes;
   const folder = `${directory}/${opening.misplaced.get(name) ?? name}`;
   const listed = opening.startOffsets.get(name);
   const isImported = foreign && opening.options.onLostFile === undefined;
@@ -156,6 +156,7 @@ function optionsFor(opening: Opening, identity: PartitionIdentity): OpenPartitio
     point,
     truncatedTo,
     syncedOffset,
+    syncedEpochs,
     older,
     loggedRange: async () => (await (opening.ranges ??= rangesIn(wal.history, budget))).get(keyOf(identity)),
     recoveryOffset: foreign ? opening.recoveryOffsets.get(name) : undefined,

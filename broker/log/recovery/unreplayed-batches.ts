@@ -47,10 +47,10 @@ export const canOpenLate = ({ point, older, mayStartLater }: OpenPartitionOption
   !mayStartLater && point?.segment !== unknownPosition.segment && older === undefined;
 
 async function recoveryOf({ kept, given }: UnreplayedLog): Promise<UnfinishedRecovery | undefined> {
-  const { point, truncatedTo, syncedOffset } = given;
+  const { point, truncatedTo, syncedOffset, syncedEpochs } = given;
   if (!canOpenLate(given)) return kept.unfinished;
   const logged = await given.loggedRange?.();
-  return { point, syncedOffset, logged, ...(truncatedTo < Infinity && { truncatedTo }) };
+  return { point, syncedOffset, syncedEpochs, logged, ...(truncatedTo < Infinity && { truncatedTo }) };
 }
 
 /** The next checkpoint stores the changed points. Rejects with DiskError and WalDamagedError. */

@@ -22,6 +22,7 @@ import { unknownPosition, type UnopenedLog } from '../damaged-partitions.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import type { LogConfig } from '../log-config.ts';
 import { openLate, type StoreWithDamage } from '../recovery/late-opening.ts';
+import { syncedEpochOf } from '../recovery/partition-options.ts';
 import { scanBatches } from '../segment/batch-scan.ts';
 import { syncAndRelease } from '../segment/file-pool.ts';
 import { segmentBaseOffset } from '../segment/segment.ts';
@@ -85,7 +86,8 @@ async function measure(
   // The leader of the next batch has written all batches of its epoch.
   const nextEpoch = next.position < fileEnd.position && batchLeaderEpoch(await headerAt(next.position), 0);
   const hasHistory = (offset: number, epoch: number): boolean =>
-    epoch === nextEpoch || (offset < point.offset && epoch === epochs.epochFor(offset as Offset));
+    epoch === nextEpoch ||
+    epoch === (offset < point.offset ? epochs.epochFor(offset as Offset) : syncedEpochOf(recovery, offset));
   const mayBeCompacted = start.offset < (point.compactionEnd ?? Infinity);
   const range = { from: start.position, to: end.position, isWhole: true };
   const hasChecksum =

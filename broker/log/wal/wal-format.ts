@@ -10,6 +10,7 @@
 //                                                  | truncate, start:  offset u64
 //                                                  | drop:             nothing
 //                                                  | synced:           offset u64
+//                                                  | epoch:            leader epoch u64
 //
 // Reasons for this format:
 // - A group starts at a 4 KiB block of its own, so a sector with acknowledged data is never written again.
@@ -18,6 +19,8 @@
 // - The table comes after the payload, so that the smallest group is one block and neither part needs reserved space.
 // - `synced` entries end the table, and `entryCount` leaves them out. So releases before 0.3.0 do not see them. They would take an
 //   unknown kind for a start offset, and delete records.
+// - An `epoch` entry makes the next `synced` entry the start of that leader epoch. No checksum covers the epoch in a synced batch.
+//   Releases 0.3.0 to 0.5.0 skip it, and the last `synced` entry of the partition has the real offset.
 // - The header has its own checksum, so that the check of a header costs the same for any claimed length.
 // - `generation` counts uses of files and `sequence` counts groups without a gap, so old content of a recycled file is never
 //   accepted. The random ring id is created once per ring and never leaves the disk, so no client can forge a header in a payload.
@@ -33,6 +36,7 @@ import {
   partitionId,
   type TopicId,
 } from '../../../common/base/brand.ts';
+import type { EpochPair } from '../../../common/base/leader-epochs.ts';
 import { uuidFromBytes, uuidToBytes } from '../../../common/base/uuid.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import {
@@ -53,7 +57,7 @@ export const appendEntryBytes: number = 1 + keyBytes + 8;
 export const offsetEntryBytes: number = 1 + keyBytes + 8;
 export const dropEntryBytes: number = 1 + keyBytes;
 
-export const entryKind = { append: 1, truncate: 2, startOffset: 3, drop: 4, synced: 5 } as const;
+export const entryKind = { append: 1, truncate: 2, startOffset: 3, drop: 4, synced: 5, epoch: 6 } as const;
 
 const magic = 0x4357_414c;
 const version = 1;
@@ -98,6 +102,8 @@ export interface WalAppendEntry extends PartitionEntry {
 export interface WalOffsetEntry extends PartitionEntry {
   readonly kind: 'truncate' | 'start-offset' | 'synced';
   readonly offset: Offset;
+  /** Only for `synced`: the leader epochs of the batches from the first of these starts up to `offset`. */
+  readonly epochs?: readonly EpochPair[];
 }
 
 export interface WalDropEntry extends PartitionEntry {
@@ -209,6 +215,8 @@ export function readEntries(bytes: Uint8Array, at: number, header: WalHeader): W
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const entries: WalEntry[] = [];
   const group = header.sequence;
+  const epochs: EpochPair[] = [];
+  let startedEpoch: number | undefined;
   for (const { kind, entry, payload, length } of tableOf(view, at, header)) {
     const topicId = uuidFromBytes(bytes, entry + 1);
     const partition = partitionId(view.getUint32(entry + 17));
@@ -219,8 +227,14 @@ export function readEntries(bytes: Uint8Array, at: number, header: WalHeader): W
       const place = { group, topicId, partition, offset: offset(readUint64(view, entry + 21)) };
       if (kind === entryKind.truncate) entries.push({ kind: 'truncate', ...place });
       else if (kind === entryKind.startOffset) entries.push({ kind: 'start-offset', ...place });
-      // With 0, the same group has emptied or dropped the log.
-      else if (kind === entryKind.synced && place.offset > 0) entries.push({ kind: 'synced', ...place });
+      else if (kind === entryKind.synced && startedEpoch !== undefined)
+        epochs.push([startedEpoch, place.offset]);
+      else if (kind === entryKind.synced) {
+        const ofRun = epochs.splice(0);
+        // With 0, the same group has emptied or dropped the log.
+        if (place.offset > 0) entries.push({ kind: 'synced', ...place, epochs: ofRun });
+      }
+      startedEpoch = kind === entryKind.epoch ? place.offset : undefined;
     }
   }
   return entries;

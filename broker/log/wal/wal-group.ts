@@ -9,6 +9,7 @@
 // recovery point that a checkpoint must reach before the group's file can be reused, or -1.
 
 import { assert } from '../../../common/base/assert.ts';
+import type { EpochPair } from '../../../common/base/leader-epochs.ts';
 import type { Offset, PartitionId, TopicId } from '../../../common/base/brand.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import {
@@ -51,6 +52,15 @@ export class WalClient {
   }
 }
 
+/** The segments of a log are durable below `end`. `epochs` are those of its last batches. */
+export interface SyncedRun {
+  readonly end: number;
+  readonly epochs: readonly EpochPair[];
+}
+
+const bytesOfRun = (run: SyncedRun | undefined): number =>
+  run === undefined ? 0 : (1 + 2 * run.epochs.length) * offsetEntryBytes;
+
 export class WalGroup {
   readonly capacity: number;
   readonly clients: WalClient[] = [];
@@ -66,8 +76,9 @@ export class WalGroup {
   #tableView: DataView = new DataView(this.#table.buffer);
   #payloadEnd: number = headerBytes;
   #tableEnd = 0;
-  /** The offsets of the `synced` entries, which `seal` adds to the table. They hold after all other entries of the group. */
-  readonly #synced = new Map<WalClient, number>();
+  /** `seal` adds their entries to the table. They hold after all other entries of the group. */
+  readonly #synced = new Map<WalClient, SyncedRun>();
+  #syncedBytes = 0;
   /** Position, client and leader epoch of the last table entry, if it is an append: more batches can be added to it. */
   #lastAppendAt = 0;
   #lastAppendClient: WalClient | undefined;
@@ -90,7 +101,7 @@ export class WalGroup {
   }
 
   get usedBytes(): number {
-    return this.#payloadEnd - headerBytes + this.#tableEnd + this.#synced.size * offsetEntryBytes;
+    return this.#payloadEnd - headerBytes + this.#tableEnd + this.#syncedBytes;
   }
 
   get #freeBytes(): number {
@@ -151,12 +162,20 @@ export class WalGroup {
   }
 
   /** Notes that the segments are durable below `end`. Returns false when the entry does not fit. */
-  synced(client: WalClient, end: number): boolean {
-    if (!this.#synced.has(client) && offsetEntryBytes > this.#freeBytes) return false;
-    this.#synced.set(client, end);
+  synced(client: WalClient, run: SyncedRun): boolean {
+    const addedBytes = bytesOfRun(run) - bytesOfRun(this.#synced.get(client));
+    if (addedBytes > this.#freeBytes) return false;
+    this.#synced.set(client, run);
+    this.#syncedBytes += addedBytes;
     const slot = this.#slotOf(client);
-    this.pins[slot] = Math.max(this.pins[slot] as number, end);
+    this.pins[slot] = Math.max(this.pins[slot] as number, run.end);
     return true;
+  }
+
+  /** The entries keep their size. */
+  #lowerSynced(client: WalClient, end: number): void {
+    const run = this.#synced.get(client);
+    if (run !== undefined && run.end > end) this.#synced.set(client, { ...run, end });
   }
 
   /** The client's log was truncated to `end`: lowers its acknowledged offset and its pin. */
@@ -165,7 +184,7 @@ export class WalGroup {
     if (slot < 0) return;
     if ((this.acks[slot] as number) > end) this.acks[slot] = end;
     if ((this.pins[slot] as number) > end) this.pins[slot] = end;
-    if ((this.#synced.get(client) ?? 0) > end) this.#synced.set(client, end);
+    this.#lowerSynced(client, end);
   }
 
   /** The client was dropped: clears its acknowledged offset and its pin. */
@@ -174,7 +193,7 @@ export class WalGroup {
     if (slot < 0) return;
     this.acks[slot] = -1;
     this.pins[slot] = -1;
-    if (this.#synced.has(client)) this.#synced.set(client, 0);
+    this.#lowerSynced(client, 0);
   }
 
   /** Completes the group with its header and returns the bytes to write. */
@@ -205,11 +224,19 @@ export class WalGroup {
 
   #writeSynced(start: number): void {
     let at = start;
-    for (const [{ key }, offset] of this.#synced) {
-      this.#bytes[at] = entryKind.synced;
+    const write = (kind: number, { key }: WalClient, value: number): void => {
+      this.#bytes[at] = kind;
       this.#bytes.set(key, at + 1);
       at += offsetEntryBytes;
-      writeUint64(this.#view, at - 8, offset);
+      writeUint64(this.#view, at - 8, value);
+    };
+    for (const [client, { end, epochs }] of this.#synced) {
+      for (const [epoch, startOffset] of epochs) {
+        write(entryKind.epoch, client, epoch);
+        // After a truncation to 0, an older release skips the last entry, and must skip this one too.
+        write(entryKind.synced, client, Math.min(startOffset, end));
+      }
+      write(entryKind.synced, client, end);
     }
   }
 
@@ -217,6 +244,7 @@ export class WalGroup {
     // Otherwise each quiet partition would keep the memory of its last group, after the pool has dropped that.
     for (const client of this.clients) if (client.group === this) client.group = undefined;
     if (this.#synced.size > 0) this.#synced.clear();
+    this.#syncedBytes = 0;
     this.clients.length = 0;
     this.acks.length = 0;
     this.pins.length = 0;

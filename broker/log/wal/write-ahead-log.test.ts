@@ -61,7 +61,7 @@ test('a small append passes neither the synced offset of its partition, nor its 
     const clientOf = (id: number): WalClient => wal.client(topic, partitionId(id), () => undefined);
     for (const baseOffset of [0, 1, 2]) append(clientOf(1), baseOffset, 10_000);
     wal.commit();
-    if (kind === 'synced') wal.synced(clientOf(0), offset(5));
+    if (kind === 'synced') wal.synced(clientOf(0), { end: 5, epochs: [] });
     else wal.drop(clientOf(0));
     const last = append(clientOf(1), 3, 10_000);
     const small = append(clientOf(0), 5);

@@ -33,7 +33,7 @@ import {
   roundUp,
   type WalRingId,
 } from './wal-format.ts';
-import { WalClient, WalGroup } from './wal-group.ts';
+import { type SyncedRun, WalClient, WalGroup } from './wal-group.ts';
 import { WalGroupPool } from './wal-group-pool.ts';
 import { WalGrowth } from './wal-growth.ts';
 import { WalHistory, walKey } from './wal-history.ts';
@@ -222,14 +222,14 @@ export class WriteAheadLog {
     this.#control(client, entryKind.truncate, { at: end, onDurable });
   }
 
-  /** Records that the partition's segments are durable below `end`. The entry stays until a checkpoint has reached that offset. */
-  synced(client: WalClient, end: Offset): void {
+  /** Records that the partition's segments are durable below an offset. The entry stays until a checkpoint has reached that offset. */
+  synced(client: WalClient, run: SyncedRun): void {
     if (!this.#accepts(client)) return;
     const used = this.#open.usedBytes;
-    if (this.#open.synced(client, end)) this.#pendingBytes += this.#open.usedBytes - used;
+    if (this.#open.synced(client, run)) this.#pendingBytes += this.#open.usedBytes - used;
     else {
       this.#seal(0);
-      this.synced(client, end);
+      this.synced(client, run);
     }
   }
 

@@ -13,7 +13,7 @@ const moveMsMax = 10_000;
 const pollMs = 50;
 
 /**
- * A start believes the leader epoch of a batch that neither its checkpoint nor its write-ahead log has, such as one of a large run.
+ * A start believes the leader epoch of a batch that neither its checkpoint nor its write-ahead log knows, such as one of the last large run.
  * docs/known-issues.md has that case.
  */
 function hasUnprovenEpoch(

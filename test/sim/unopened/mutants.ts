@@ -73,6 +73,22 @@ export const mutants: readonly PlantedBug[] = [
     words: ['headersAreDamaged'],
   },
   {
+    name: 'a recovery takes the leader epochs of large runs from the batches',
+    file: 'broker/log/recovery/partition-recovery.ts',
+    find: 'syncedEpochOf(recovery.options, baseOffset)',
+    replace: 'undefined',
+    expects: /the leader epochs are wrong/,
+    words: ['largeRunsHaveWrongEpochs'],
+  },
+  {
+    name: 'a repair does not know the leader epochs of large runs',
+    file: repair,
+    find: 'syncedEpochOf(recovery, offset)',
+    replace: 'undefined',
+    expects: /a replica stays damaged/,
+    words: ['largeRunsAreDestroyed'],
+  },
+  {
     name: 'a replay does not compare the batches that the log has',
     file: 'broker/log/recovery/store-replay.ts',
     find: 'differs(target, bytes, at)',

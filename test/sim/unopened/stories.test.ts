@@ -19,6 +19,8 @@ scenario(
   'a start does not believe a damaged leader epoch in a log without a checkpoint',
   stories.newLogHasDamagedEpoch,
 );
+scenario('the last large runs heal, although their headers are destroyed', stories.largeRunsAreDestroyed);
+scenario('a start does not believe a damaged leader epoch in a large run', stories.largeRunsHaveWrongEpochs);
 scenario('a follower gets only its damaged batch again', stories.unneededReplicaIsNotCopied);
 scenario('a batch of another leader epoch repairs nothing', stories.staleCopyHasAnotherHistory);
 scenario(

@@ -279,6 +279,38 @@ export async function staleCopyHasAnotherHistory({ cluster, client }: Actors): P
   assert.deepEqual(await client.read(2), ['v0', 'v1']);
 }
 
+/** Broker 2 has synced the last batches in its segment, in two leader epochs. Only its write-ahead log knows the second one. */
+async function largeRunsAreDamaged(actors: Actors, harm: Harm): Promise<void> {
+  const { cluster, client } = actors;
+  await cluster.create(orders, [3, 2]);
+  for (const [sequence, value] of values.entries()) {
+    if (sequence === 4) await cluster.stop(3);
+    if (sequence === 4) await cluster.start([3]).then(() => cluster.untilWhole());
+    assert.equal(await client.write(cluster.partition().leader, value, { sequence, key: 'same' }), sequence);
+    if (sequence === 0) await checkpoints(cluster);
+    cluster.broker(2).storage.store.bypass.bytesMin = 0;
+  }
+  await cluster.world.sleep(100);
+  const { pairs } = cluster.log(2).epochs;
+  assert.deepEqual([pairs.length, cluster.log(2).recoveryPoint], [2, 1]);
+  await cluster.stop(3);
+  cluster.cutPower(2);
+  for (const held of [5, 4, 3]) await damage(cluster, 2, held, harm);
+  await cluster.start([2, 3]);
+  await untilOpen(cluster);
+  assert.deepEqual(
+    cluster.log(2).epochs.pairs.below(values.length).numbers,
+    pairs.numbers,
+    'the leader epochs are wrong',
+  );
+  await assertHeals(actors);
+}
+
+export const largeRunsAreDestroyed = (actors: Actors): Promise<void> =>
+  largeRunsAreDamaged(actors, zerosFrom(0));
+export const largeRunsHaveWrongEpochs = (actors: Actors): Promise<void> =>
+  largeRunsAreDamaged(actors, flipAt(12));
+
 /** Only broker 3 has compacted the offsets 0 to 2 away. */
 async function compactOnSource(actors: Actors): Promise<void> {
   const { cluster, client } = actors;

@@ -4,8 +4,10 @@
  * The bytes on the disks decide whether a copy is intact, and whether it survives a power cut. The metadata only says which brokers are
  * replicas. A move may delete a copy unread if two other replicas are in sync. So one broker of its target must have an intact copy too.
  */
+import { partitionId } from '../../../../common/base/brand.ts';
 import { Prng } from '../../../../common/base/prng.ts';
 import type { TopicImage } from '../../../../broker/core/metadata/topics.ts';
+import { encodeKey, entryKind } from '../../../../broker/log/wal/wal-format.ts';
 import type { SimDisk } from '../../world/sim-disk.ts';
 import type { SimServer } from '../../world/sim-server.ts';
 import { type DamagedBatch, ReplicaFiles, type StoredBatch } from './replica-files.ts';
@@ -63,9 +65,21 @@ class DiskView {
 
   /** True if the write-ahead log has the batch, also after a power cut. */
   hasLogged({ bytes }: StoredBatch): boolean {
-    const { disk } = this.#afterPowerCut;
-    this.#walFiles ??= Array.from(disk.filesIn(`${dataFolder}/wal`).values(), (inode) => inode.content());
-    return this.#walFiles.some((file) => file.includes(Buffer.from(bytes)));
+    return this.#durableWal.some((file) => file.includes(Buffer.from(bytes)));
+  }
+
+  /** True if the last `synced` entry of that partition covers the batch, also after a power cut. */
+  hasSynced({ topic, index }: Partition, { last }: StoredBatch): boolean {
+    const head = Buffer.from([entryKind.synced, ...encodeKey(topic.id, partitionId(index))]);
+    return this.#durableWal.some((file) => {
+      const at = file.lastIndexOf(head);
+      return at >= 0 && file.readBigUInt64BE(at + head.length) > last;
+    });
+  }
+
+  get #durableWal(): readonly Buffer[] {
+    const files = this.#afterPowerCut.disk.filesIn(`${dataFolder}/wal`);
+    return (this.#walFiles ??= Array.from(files.values(), (inode) => inode.content()));
   }
 
   get #afterPowerCut(): { readonly disk: SimDisk; readonly files: ReplicaFiles } {
@@ -77,6 +91,7 @@ class DiskView {
 
 /** The copies of one partition at this moment. */
 export class PartitionCopies {
+  readonly #partition: Partition;
   readonly #replicas: readonly number[];
   /** The replicas whose files count. A new one may still have to delete the files of its earlier time as a replica. */
   readonly #holders: readonly number[];
@@ -85,6 +100,7 @@ export class PartitionCopies {
 
   constructor(partition: Partition, views: ReadonlyMap<number, DiskView>, moves: readonly RequestedMove[]) {
     const { replicas, isr, addingReplicas, removingReplicas } = partition.topic.partitions[partition.index]!;
+    this.#partition = partition;
     this.#replicas = replicas;
     this.#holders = replicas.filter(
       (id) => views.has(id) && (isr.includes(id) || !addingReplicas.includes(id)),
@@ -99,8 +115,10 @@ export class PartitionCopies {
     return this.#views.get(id)?.files;
   }
 
+  /** True if the write-ahead log of that broker has the batch, or says that its segment is synced. */
   hasLogged(id: number, batch: StoredBatch): boolean {
-    return this.#views.get(id)!.hasLogged(batch);
+    const view = this.#views.get(id)!;
+    return view.hasLogged(batch) || view.hasSynced(this.#partition, batch);
   }
 
   /** True if one of these brokers has an intact copy. */

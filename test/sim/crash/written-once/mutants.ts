@@ -88,7 +88,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'rule 7: the synced offset is not in the write-ahead log',
     file: 'broker/log/wal-bypass.ts',
-    find: 'wal.synced(stored.walClient!, end);',
+    find: 'wal.synced(stored.walClient!, { end, epochs });',
     replace: '',
     expects: /damage is not reported/,
     words: ['flipped byte'],
@@ -112,7 +112,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'rule 7: the synced offset is recycled before a checkpoint has reached it',
     file: 'broker/log/wal/wal-group.ts',
-    find: 'Math.max(this.pins[slot] as number, end)',
+    find: 'Math.max(this.pins[slot] as number, run.end)',
     replace: 'this.pins[slot]',
     expects: /damage is not reported/,
     words: ['recycle'],
