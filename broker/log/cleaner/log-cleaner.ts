@@ -80,6 +80,9 @@ export interface Uncleanable {
 /** The recovery segment of a log as if a checkpoint had just run: recovery would scan no sealed segment. */
 const beyondAllSegments = Number.POSITIVE_INFINITY;
 
+const hasStoredAborts = ({ log }: StoredPartition): boolean =>
+  (log.checkpoints.durable?.point.aborted?.length ?? 0) > 0;
+
 export class LogCleaner {
   readonly #options: LogCleanerOptions;
   readonly #uncleanable = new Map<StoredPartition, Uncleanable>();
@@ -121,10 +124,15 @@ export class LogCleaner {
     await this.#options.store.runDeletions();
     const done = new Set<StoredPartition>();
     let count = 0;
+    let withAborts: StoredPartition | undefined;
     for (let next = await this.#dirtiest(done); next !== undefined; next = await this.#dirtiest(done)) {
       if (await this.#guarded(next, () => next!.log.steps.copyAlone(() => this.#clean(next!)))) count++;
       else done.add(next);
+      if (!done.has(next) && hasStoredAborts(next)) withAborts = next;
     }
+    // The last checkpoint has the checksums of the former lists of aborted transactions. After a crash, the new lists would count as damaged.
+    if (withAborts !== undefined && !this.#mustStop)
+      await this.#guarded(withAborts, () => this.#options.checkpoint().then(() => true));
     await this.writeMissingProofs();
     return count;
   }

@@ -101,9 +101,11 @@ async function isBoundary(after: FileMark, { file, end }: DamageScanOptions): Pr
   return hasRoom && batchMagic(header, 0) === currentMagic;
 }
 
-/** A record can contain a whole batch. So a batch that only the search has found must also be followed by a header. */
-async function searchBatch(damaged: FileMark, options: DamageScanOptions): Promise<FileMark | undefined> {
-  const { file, end } = options;
+/** Yields the start and the end of each header after `damaged` whose offsets lie between the two marks. */
+async function* headersAfter(
+  damaged: FileMark,
+  { file, end }: Pick<DamageScanOptions, 'file' | 'end'>,
+): AsyncGenerator<readonly [start: FileMark, after: FileMark], void, undefined> {
   const bytes = new Uint8Array(Math.min(readBytes + batchHeaderBytes, end.position - damaged.position));
   for (let from = damaged.position + 1; from < end.position; from += readBytes) {
     const have = await file.read(bytes.subarray(0, end.position - from), from);
@@ -112,11 +114,34 @@ async function searchBatch(damaged: FileMark, options: DamageScanOptions): Promi
       if (headerFault(bytes, at, have - at, damaged.offset) !== undefined) continue;
       if (batchLastOffset(bytes, at) >= end.offset) continue;
       const position = from + at;
-      const after = { position: position + batchBytes(bytes, at), offset: batchLastOffset(bytes, at) + 1 };
-      if (!(await isBoundary(after, options))) continue;
-      const offset = await intactAt({ position, offset: damaged.offset }, options);
-      if (offset !== undefined) return { position, offset };
+      yield [
+        { position, offset: batchBaseOffset(bytes, at) },
+        { position: position + batchBytes(bytes, at), offset: batchLastOffset(bytes, at) + 1 },
+      ];
     }
+  }
+}
+
+/** A record can contain a whole batch. So a batch that only the search has found must also be followed by a header. */
+async function searchBatch(damaged: FileMark, options: DamageScanOptions): Promise<FileMark | undefined> {
+  for await (const [{ position }, after] of headersAfter(damaged, options)) {
+    if (!(await isBoundary(after, options))) continue;
+    const offset = await intactAt({ position, offset: damaged.offset }, options);
+    if (offset !== undefined) return { position, offset };
+  }
+  return undefined;
+}
+
+/** Finds a batch that begins at `offset` and has the right checksum, although it lies in a damaged range. No neighbour confirms that offset. */
+export async function unconfirmedBatch(
+  offset: number,
+  { start, end }: DamagedRange,
+  { file, crc32c }: Pick<DamageScanOptions, 'file' | 'crc32c'>,
+): Promise<Uint8Array | undefined> {
+  for await (const [found, after] of headersAfter({ ...start, offset }, { file, end })) {
+    if (found.offset !== offset || after.position > end.position) continue;
+    const step = await scanBatches({ file, crc32c, from: found.position, to: after.position }).next();
+    if (step.done !== true) return step.value.bytes.slice(0, step.value.length);
   }
   return undefined;
 }

@@ -24,9 +24,10 @@ import type { PartitionLog } from '../partition-log.ts';
 import { abortedBetween } from '../read/aborted-lookup.ts';
 import { headerFault } from '../segment/batch-scan.ts';
 import { hasEpochOf } from '../segment/epoch-checks.ts';
+import type { Segment } from '../segment/segment.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import type { IntactBatches, WantedOffsets } from './batch-source.ts';
-import { isDamagedRange } from './damage-scan.ts';
+import { type DamagedRange, isDamagedRange, unconfirmedBatch, withoutReadErrors } from './damage-scan.ts';
 import { scanSegment, watchSegment } from './segment-scan.ts';
 
 /** The bytes of one answer, apart from its last batch. */
@@ -40,6 +41,18 @@ async function withoutAborted(log: PartitionLog, batch: Uint8Array): Promise<Uin
   const empty = buildBatch(emptied(batchHeader(batch, 0)), new Uint8Array(0));
   setBatchCrc(empty, 0, log.context.crc32c(empty, crcStart, empty.length));
   return empty;
+}
+
+async function readUnconfirmed(
+  log: PartitionLog,
+  segment: Segment,
+  range: DamagedRange,
+  offset: number,
+): Promise<Uint8Array | undefined> {
+  using lease = log.context.files.lease(segment.logPath);
+  const file = withoutReadErrors((into, position) => lease.file.read(into, position));
+  const batch = await unconfirmedBatch(offset, range, { file, crc32c: log.context.crc32c });
+  return batch !== undefined && hasEpochOf(log, batch, 0) ? batch : undefined;
 }
 
 /** Reads up to the first damage, within one segment. Rejects with SegmentChanged, CorruptLogError and DiskError. */
@@ -65,6 +78,13 @@ export async function readIntactBatches(
     if (isDamaged && !log.isDamaged)
       log.quarantine(new CorruptLogError(segment.logPath, step.start.position, step.reason));
     if (next <= startOffset) continue;
+    const isWanted = isDamaged && first <= startOffset && wanted.takesUnconfirmed === true;
+    const unconfirmed = isWanted ? await readUnconfirmed(log, segment, step, startOffset) : undefined;
+    if (unconfirmed !== undefined) {
+      batches.push(dropsAborted ? await withoutAborted(log, unconfirmed) : unconfirmed);
+      endOffset = batchLastOffset(unconfirmed, 0) + 1;
+      break;
+    }
     if (isDamaged || bytes >= answerBytes) endOffset = Math.min(endOffset, first);
     if (isDamaged || first >= endOffset) break;
     const batch = step.bytes.slice(step.start, step.start + step.length);

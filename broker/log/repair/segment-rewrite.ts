@@ -8,6 +8,7 @@
 //          The source empties aborted batches, because this log may have no note of their abort.
 
 import type { Offset } from '../../../common/base/brand.ts';
+import type { BatchSlice } from '../batch/decompressed-payload.ts';
 import { CleanedWriter } from '../cleaner/cleaned-writer.ts';
 import type { Pacer } from '../cleaner/pacer.ts';
 import { CleanedTransactions } from '../cleaner/transactions.ts';
@@ -15,6 +16,7 @@ import { CorruptLogError } from '../corrupt-log.ts';
 import { removeSnapshotsInTransactions } from '../producers/snapshot-rules.ts';
 import { Segment } from '../segment/segment.ts';
 import { swapSegments, syncContent } from '../segment/segment-swap.ts';
+import { damagedChecksum } from '../segment/transaction-index.ts';
 import { type DamagedRange, isDamagedRange } from './damage-scan.ts';
 import { unknownCompaction } from './batch-source.ts';
 import { acceptedPart } from './intact-batches.ts';
@@ -64,6 +66,20 @@ async function fill(
   return compactionEnd;
 }
 
+/** A damaged list of aborted transactions is rebuilt from the batches. That may need the very range that this copy repairs. */
+class KnownAborts extends CleanedTransactions {
+  isComplete = true;
+
+  override async load(batch: BatchSlice): Promise<void> {
+    try {
+      await super.load(batch);
+    } catch (error) {
+      if (!(error instanceof CorruptLogError)) throw error;
+      this.isComplete = false;
+    }
+  }
+}
+
 interface Copy {
   readonly ranges: DamagedRange[];
   compactionEnd: number;
@@ -75,7 +91,8 @@ async function copyInto(output: Segment, rewrite: SegmentRewrite): Promise<Copy>
   const { log } = stored;
   const nextBaseOffset = log.segments[log.segments.indexOf(segment) + 1]!.baseOffset;
   const counts = { bytesRead: 0, bytesWritten: 0, recordsRead: 0, recordsRemoved: 0 };
-  const writer = new CleanedWriter(output, new CleanedTransactions(log), { log, pacer, counts });
+  const aborts = new KnownAborts(log);
+  const writer = new CleanedWriter(output, aborts, { log, pacer, counts });
   const copy: Copy = { ranges: [], compactionEnd: 0 };
   for await (const step of scanSegment(log, segment)) {
     if (!isDamagedRange(step)) {
@@ -92,6 +109,7 @@ async function copyInto(output: Segment, rewrite: SegmentRewrite): Promise<Copy>
   writer.finish(nextBaseOffset);
   output.inheritAge([segment]);
   await syncContent(output);
+  if (!aborts.isComplete && !segment.transactions.isEmpty) output.transactions.reset(damagedChecksum);
   return copy;
 }
 

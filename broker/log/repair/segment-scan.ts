@@ -78,21 +78,27 @@ async function startOf(
   return options.start;
 }
 
-/** Leaves out the gaps on both sides of a range. Another replica may have damaged batches there, which this one does not need. */
-async function withoutGaps(segment: Segment, { start, end, reason }: DamagedRange): Promise<DamagedRange> {
-  const gaps = (await segment.proof.read(start.position, end.position)) ?? [];
+/** Leaves out the gaps beside and within a range. Another replica may have damaged batches there, which this one does not need. */
+async function withoutGaps(segment: Segment, range: DamagedRange): Promise<DamagedRange[]> {
+  const { start, end, reason } = range;
   // The proof has the low 32 bits of each offset.
-  const before = gaps.find(
-    ({ position, endBefore }) => position === start.position && endBefore === (start.offset | 0),
-  );
-  const after = gaps.find(
-    ({ position, baseOffset }) => position === end.position && baseOffset === (end.offset | 0),
-  );
-  const from = start.offset + (before === undefined ? 0 : (before.baseOffset - before.endBefore) >>> 0);
-  const to = end.offset - (after === undefined ? 0 : (after.baseOffset - after.endBefore) >>> 0);
-  if (from >= to) return { start, end, reason };
-  return { start: { ...start, offset: from }, end: { ...end, offset: to }, reason };
+  const widened = (low: number): number => start.offset + ((low - start.offset) >>> 0);
+  const parts: DamagedRange[] = [];
+  let rest = start;
+  for (const gap of (await segment.proof.read(start.position, end.position)) ?? []) {
+    const before = { position: gap.position, offset: widened(gap.endBefore) };
+    const after = { position: gap.position, offset: widened(gap.baseOffset) };
+    if (!canEnclose(rest, before) || !canEnclose(after, end)) continue;
+    if (rest.position < before.position) parts.push({ start: rest, end: before, reason });
+    rest = after;
+  }
+  if (rest.position < end.position) parts.push({ start: rest, end, reason });
+  return parts.length > 0 ? parts : [range];
 }
+
+/** Bytes between two marks have offsets, and only they do. */
+const canEnclose = (start: FileMark, end: FileMark): boolean =>
+  start.position === end.position ? start.offset === end.offset : start.offset < end.offset;
 
 /**
  * Yields the batches and the damaged ranges of the bytes that the segment has now. The next step may overwrite the bytes of a batch.
@@ -127,9 +133,10 @@ export async function* scanSegment(
   let nextOffset = start.offset;
   for await (const step of scanPastDamage({ ...options, start })) {
     nextOffset = isDamagedRange(step) ? step.end.offset : batchLastOffset(step.bytes, step.start) + 1;
-    const found = isDamagedRange(step) ? await withoutGaps(segment, step) : step;
-    requireSame();
-    yield found;
+    for (const found of isDamagedRange(step) ? await withoutGaps(segment, step) : [step]) {
+      requireSame();
+      yield found;
+    }
   }
   const endsEarly = Math.max(nextOffset, log.localStartOffset) < end.offset;
   const lacksRecords = endsEarly && !(await mayEndInGap(log, segment));

@@ -14,11 +14,13 @@ export interface ReadReplicaRequest {
   endOffset: number;
   /** The batches of aborted transactions are emptied, and the response ends before an open one. */
   dropsAborted: boolean;
+  /** The first batch may lie between two damaged ones, which cannot confirm its base offset. */
+  takesUnconfirmed: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function readReplicaRequest(fields: Partial<ReadReplicaRequest> = {}): ReadReplicaRequest {
-  return { topicId: zeroUuid, partition: 0, startOffset: 0, endOffset: 0, dropsAborted: false, ...fields };
+  return { topicId: zeroUuid, partition: 0, startOffset: 0, endOffset: 0, dropsAborted: false, takesUnconfirmed: false, ...fields };
 }
 
 export function readReadReplicaRequest(reader: Reader, _version: number): ReadReplicaRequest {
@@ -27,6 +29,7 @@ export function readReadReplicaRequest(reader: Reader, _version: number): ReadRe
   const startOffset: number = reader.int64();
   const endOffset: number = reader.int64();
   const dropsAborted: boolean = reader.bool();
+  const takesUnconfirmed: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -36,7 +39,7 @@ export function readReadReplicaRequest(reader: Reader, _version: number): ReadRe
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: ReadReplicaRequest = { topicId, partition, startOffset, endOffset, dropsAborted };
+  const value: ReadReplicaRequest = { topicId, partition, startOffset, endOffset, dropsAborted, takesUnconfirmed };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -47,6 +50,7 @@ export function writeReadReplicaRequest(writer: Writer, value: ReadReplicaReques
   writer.int64(value.startOffset);
   writer.int64(value.endOffset);
   writer.bool(value.dropsAborted);
+  writer.bool(value.takesUnconfirmed);
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);

@@ -1,7 +1,9 @@
 /** Bugs that break the rules of broker/log/repair. */
 import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
+import { lastCopyBugs } from './last-copies/bugs.ts';
 
 export const mutants: readonly PlantedBug[] = [
+  ...lastCopyBugs,
   {
     name: 'a batch of another history is taken',
     file: 'broker/log/repair/intact-batches.ts',
@@ -77,8 +79,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a range includes the gaps beside it',
     file: 'broker/log/repair/segment-scan.ts',
-    find: 'isDamagedRange(step) ? await withoutGaps(segment, step) : step',
-    replace: 'step',
+    find: 'isDamagedRange(step) ? await withoutGaps(segment, step) : [step]',
+    replace: '[step]',
     expects: /the repair has failed/,
     words: ['one lacks a batch'],
   },

@@ -105,7 +105,8 @@ story('a batch inside of a record is not taken for the end of the damage', async
   const inner = batchOf([keyed('b=forged')]);
   placeBatch(inner, 0, 1, 0);
   const replica = await replicaOf('a=1', plain);
-  await replica.append(batchOf([record(inner)]));
+  // The low half of the next base offset alone would confirm it.
+  await replica.append(batchOf([record(Buffer.concat([inner, Uint8Array.of(9, 9, 9, 9, 0, 0, 0, 2)]))]));
   await replica.append(batchOf([keyed('c=3')]));
   damage(replica, positionOf(replica, 1), 20, zero);
   const ranges = await damageIn(replica);

@@ -6,6 +6,7 @@ import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   readReplicaApi,
   type ReadReplicaRequest,
+  readReplicaRequest,
   type ReadReplicaResponse,
   readReplicaResponse,
 } from '../../../../common/protocol/generated/read-replica.ts';
@@ -92,7 +93,7 @@ export async function readReplica(
 export function replicaSources(
   { brokerId, replicas, calls }: SourceOptions,
   { topicId, partition }: PartitionIdentity,
-): BatchSource[] {
+): Map<BrokerId, BatchSource> {
   const topic = replicas.storedTopic(topicId);
   const { isr = [], replicas: all = [] } = topic?.image.partitions[partition] ?? {};
   // A broker that the partition has just left may still have its log.
@@ -110,10 +111,12 @@ export function replicaSources(
     if (topic !== undefined && calls.lacksOwnApis(id, apiLevel))
       return (wanted) => fetchBatches(ask, { brokerId: id, topic, partition }, wanted);
     return async (wanted) => {
-      const response = await ask(id, readReplicaApi, { ...wanted, topicId, partition });
+      const response = await ask(id, readReplicaApi, readReplicaRequest({ ...wanted, topicId, partition }));
       if (response?.errorCode !== errorCode.NONE) return undefined;
       return { ...response, batches: response.batches.map(({ bytes }) => new Uint8Array(bytes)) };
     };
   };
-  return [(wanted) => readHere(replicas, { ...wanted, topicId, partition }), ...others.map(sourceOf)];
+  const here: BatchSource = (wanted) =>
+    readHere(replicas, readReplicaRequest({ ...wanted, topicId, partition }));
+  return new Map([[brokerId, here], ...others.map((id) => [id, sourceOf(id)] as const)]);
 }

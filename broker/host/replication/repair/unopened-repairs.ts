@@ -44,7 +44,7 @@ export function healUnopened(options: UnopenedOptions): void {
       await attempts.repair.attempt({
         name: `${topic.name}-${partition}`,
         config: topic.config,
-        sources: replicaSources(options, kept),
+        sources: [...replicaSources(options, kept).values()],
         isIrreplaceable: damage === 'irreplaceable',
       });
       attempts.dueAt = clock.monotonic() + backoffMs(attempts.failures++, passMs, retryMsMax);
