@@ -88,7 +88,6 @@ export class BrokersUnderFaults extends FaultyCluster implements ClientScene {
       time: world.timers,
       promiseOf,
       producerMs: settings.producerMs,
-      hasReplicas: settings.brokers > 1,
       count,
     });
     for (const server of this.servers) server.onFatal = (error) => this.#onFatal(server, error);

@@ -74,6 +74,7 @@ export class BatchSender {
     const bytes = batchOf(records, { producerId, producerEpoch, baseSequence, attributes });
     batch.bytes = bytes.length;
     batch.attempts++;
+    batch.brokers.add(connection.address);
     const request = produceOf(place.topic, bytes, {
       partition: place.partition,
       transactionalId,

@@ -7,14 +7,13 @@ import { keepsAll, type SentBatch, type SentTransaction, type TopicPromise } fro
 
 const place = { topic: 'orders', partition: 0 };
 
-function historyWith(promise: Partial<TopicPromise> = {}, hasReplicas = true) {
+function historyWith(promise: Partial<TopicPromise> = {}) {
   const time = { nowMs: 0 };
   const promiseOf = (): TopicPromise => ({ ...keepsAll, ...promise });
   const history = new ClientHistory({
     time,
     promiseOf,
     producerMs: 1_000,
-    hasReplicas,
     count: () => undefined,
   });
   const send = (transaction?: SentTransaction): SentBatch =>
@@ -42,17 +41,18 @@ test('a batch is stored again only after the expiry of its producer, and once fo
   assert.throws(() => history.acknowledged(batch, 2), /twice/);
 });
 
-test('a replica may store a batch again only after the deletion of all its records', () => {
-  for (const hasReplicas of [true, false]) {
-    const { history } = historyWith({}, hasReplicas);
+test('only another broker may store a batch again, and only after the deletion of all its records', () => {
+  for (const retriedAt of ['first', 'second']) {
+    const { history } = historyWith();
     const content = { key: 'key', value: 'value', timestamp: simEpochMs };
     const batch = history.send({ place, writer: 'writer', transaction: undefined }, [content, content]);
     batch.attempts = 2;
+    batch.brokers.add('first').add(retriedAt);
     history.acknowledged(batch, 0);
     history.sawStart(place, 1);
     assert.throws(() => history.acknowledged(batch, 2), /twice/);
     history.sawStart(place, 2);
-    if (hasReplicas) history.acknowledged(batch, 2);
+    if (retriedAt === 'second') history.acknowledged(batch, 2);
     else assert.throws(() => history.acknowledged(batch, 2), /twice/);
   }
 });

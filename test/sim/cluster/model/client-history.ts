@@ -32,8 +32,6 @@ export interface ClientHistoryOptions {
   readonly promiseOf: (topic: string) => TopicPromise;
   /** `producer.id.expiration.ms` */
   readonly producerMs: number;
-  /** False for a single broker. */
-  readonly hasReplicas: boolean;
   readonly count: (name: string, times?: number) => void;
 }
 
@@ -80,7 +78,16 @@ export class ClientHistory {
   ): SentBatch {
     const records: SentRecord[] = [];
     const sentAtMs = this.#options.time.nowMs;
-    const batch = { place, writer, transaction, records, sentAtMs, bytes: 0, attempts: 0 };
+    const batch = {
+      place,
+      writer,
+      transaction,
+      records,
+      sentAtMs,
+      bytes: 0,
+      attempts: 0,
+      brokers: new Set<string>(),
+    };
     for (const content of contents) {
       const record = { ...content, id: `${writer}/${this.#records.size}`, batch, offsets: [] };
       records.push(record);
@@ -195,11 +202,11 @@ export class ClientHistory {
 
   /** Why a leader may not know the earlier attempt. A replica that was copied after its deletion has never seen it. */
   #excuseOfRetry({ start }: SeenPartition, record: SentRecord): string | undefined {
-    const { time, producerMs, hasReplicas } = this.#options;
-    const { records, transaction, sentAtMs } = record.batch;
+    const { time, producerMs } = this.#options;
+    const { records, transaction, sentAtMs, brokers } = record.batch;
     if (transaction === undefined && time.nowMs - sentAtMs >= producerMs)
       return 'retry after producer.id.expiration.ms';
     const batchEnd = record.offsets.at(-1)! + records.length - records.indexOf(record);
-    return hasReplicas && batchEnd <= start ? 'retry of a deleted batch' : undefined;
+    return brokers.size > 1 && batchEnd <= start ? 'retry of a deleted batch' : undefined;
   }
 }

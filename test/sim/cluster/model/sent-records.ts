@@ -24,6 +24,8 @@ export interface SentBatch {
   bytes: number;
   /** Number of requests with this batch. */
   attempts: number;
+  /** The addresses that have got them. */
+  readonly brokers: Set<string>;
 }
 
 export interface RecordContent {
