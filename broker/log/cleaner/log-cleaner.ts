@@ -126,9 +126,10 @@ export class LogCleaner {
     let count = 0;
     let withAborts: StoredPartition | undefined;
     for (let next = await this.#dirtiest(done); next !== undefined; next = await this.#dirtiest(done)) {
+      const { segmentChanges } = next.log;
       if (await this.#guarded(next, () => next!.log.steps.copyAlone(() => this.#clean(next!)))) count++;
       else done.add(next);
-      if (!done.has(next) && hasStoredAborts(next)) withAborts = next;
+      if (next.log.segmentChanges !== segmentChanges && hasStoredAborts(next)) withAborts = next;
     }
     // The last checkpoint has the checksums of the former lists of aborted transactions. After a crash, the new lists would count as damaged.
     if (withAborts !== undefined && !this.#mustStop)

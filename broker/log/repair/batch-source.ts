@@ -36,13 +36,14 @@ export type BatchSource = (wanted: WantedOffsets) => Promise<IntactBatches | und
 export function withUnconfirmed(
   sources: ReadonlyMap<BrokerId, BatchSource>,
   replicas: readonly BrokerId[],
+  buckets: readonly BatchSource[] = [],
 ): BatchSource[] {
   const answeredAt = new Map<BrokerId, number>();
   const usual = [...sources].map(
     ([id, source]): BatchSource =>
       async (wanted) => {
         const answer = await source(wanted);
-        const lacksIt = answer !== undefined && answer.endOffset <= wanted.startOffset;
+        const lacksIt = answer?.batches.length === 0 && answer.endOffset <= wanted.startOffset;
         answeredAt.set(id, lacksIt ? wanted.startOffset : -1);
         return answer;
       },
@@ -54,5 +55,5 @@ export function withUnconfirmed(
           ? source({ ...wanted, takesUnconfirmed: true })
           : undefined,
   );
-  return [...usual, ...lastResorts];
+  return [...usual, ...buckets, ...lastResorts];
 }

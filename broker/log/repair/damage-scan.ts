@@ -132,16 +132,22 @@ async function searchBatch(damaged: FileMark, options: DamageScanOptions): Promi
   return undefined;
 }
 
-/** Finds a batch that begins at `offset` and has the right checksum, although it lies in a damaged range. No neighbour confirms that offset. */
+/**
+ * Finds a batch that begins at `offset` and has the right checksum, although it lies in a damaged range. No neighbour confirms that offset.
+ * Only the first header with it counts, because a later one may lie within a record.
+ */
 export async function unconfirmedBatch(
   offset: number,
   { start, end }: DamagedRange,
   { file, crc32c }: Pick<DamageScanOptions, 'file' | 'crc32c'>,
 ): Promise<Uint8Array | undefined> {
-  for await (const [found, after] of headersAfter({ ...start, offset }, { file, end })) {
-    if (found.offset !== offset || after.position > end.position) continue;
-    const step = await scanBatches({ file, crc32c, from: found.position, to: after.position }).next();
-    if (step.done !== true) return step.value.bytes.slice(0, step.value.length);
+  for await (const [found, after] of headersAfter({ position: start.position - 1, offset }, { file, end })) {
+    // The first offset of the range belongs to its first byte.
+    const isInPlace = (found.position === start.position) === (offset === start.offset);
+    if (found.offset !== offset || !isInPlace) continue;
+    const to = Math.min(after.position, end.position);
+    const step = await scanBatches({ file, crc32c, from: found.position, to }).next();
+    return step.done === true ? undefined : step.value.bytes.slice(0, step.value.length);
   }
   return undefined;
 }

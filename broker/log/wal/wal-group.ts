@@ -232,7 +232,8 @@ export class WalGroup {
     };
     for (const [client, { end, epochs }] of this.#synced) {
       for (const [epoch, startOffset] of epochs) {
-        write(entryKind.epoch, client, epoch);
+        // A batch without a leader epoch has -1, and a recovery counts it as 0.
+        write(entryKind.epoch, client, Math.max(0, epoch));
         // After a truncation to 0, an older release skips the last entry, and must skip this one too.
         write(entryKind.synced, client, Math.min(startOffset, end));
       }

@@ -13,15 +13,14 @@ import type {
 } from '../../../../common/protocol/generated/read-replica.ts';
 import { CleaningAborted, Pacer } from '../../../log/cleaner/pacer.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
-import { isCompacted } from '../../../log/log-config.ts';
 import type { QuarantinedPosition } from '../../../log/repair/quarantine.ts';
 import type { DamagedRange } from '../../../log/repair/damage-scan.ts';
-import { type BatchSource, withUnconfirmed } from '../../../log/repair/batch-source.ts';
+import type { BatchSource } from '../../../log/repair/batch-source.ts';
 import { patchNear } from '../../../log/repair/segment-patch.ts';
 import { rewriteSegment, type SegmentRewrite } from '../../../log/repair/segment-rewrite.ts';
 import { SegmentChanged } from '../../../log/repair/segment-scan.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
-import { readReplica, replicaSources, type SourceOptions } from './replica-reads.ts';
+import { readReplica, repairSources, type SourceOptions } from './replica-reads.ts';
 
 export interface RepairStatistics {
   repairedRanges: number;
@@ -77,7 +76,8 @@ export class RangeRepairs {
     const { replicas, tasks } = this.#options;
     const { store } = replicas;
     const { log } = stored;
-    const sources = this.#sourcesOf(stored);
+    const { remote } = log;
+    const sources = repairSources(this.#options, log, remote && [(wanted) => remote.readIntact(wanted)]);
     // A reader may wait for the newest report.
     const bySegment = Map.groupBy(log.quarantined.repairable.reverse(), ({ segment }) => segment);
     for (const positions of bySegment.values()) {
@@ -89,17 +89,6 @@ export class RangeRepairs {
         this.#onError(stored, error);
       }
     }
-  }
-
-  #sourcesOf({ log, compactionEnd }: StoredPartition): BatchSource[] {
-    const brokers = replicaSources(this.#options, log);
-    const state = this.#options.replicas.storedTopic(log.topicId)?.image.partitions[log.partition];
-    const mayDiffer = isCompacted(log.config) || compactionEnd > 0;
-    const sources =
-      mayDiffer && state !== undefined ? withUnconfirmed(brokers, state.replicas) : [...brokers.values()];
-    const { remote } = log;
-    if (remote !== undefined) sources.push((wanted) => remote.readIntact(wanted));
-    return sources;
   }
 
   /** Resolves to the ranges that remain. */

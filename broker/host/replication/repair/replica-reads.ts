@@ -12,8 +12,14 @@ import {
 } from '../../../../common/protocol/generated/read-replica.ts';
 import { brokerStateOf } from '../../../core/metadata/brokers.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
+import { isCompacted } from '../../../log/log-config.ts';
 import type { PartitionIdentity } from '../../../log/log-store.ts';
-import { type BatchSource, type IntactBatches, unknownCompaction } from '../../../log/repair/batch-source.ts';
+import {
+  type BatchSource,
+  type IntactBatches,
+  unknownCompaction,
+  withUnconfirmed,
+} from '../../../log/repair/batch-source.ts';
 import { readClosedFolders } from '../../../log/repair/closed-folders.ts';
 import { readIntactBatches } from '../../../log/repair/intact-batches.ts';
 import { SegmentChanged } from '../../../log/repair/segment-scan.ts';
@@ -74,7 +80,16 @@ async function readHere(
   if (read !== undefined && read.endOffset > startOffset) return read;
   const { context } = replicas.store;
   const unopened = replicas.hosted.unopenedFolder(topicId, partition);
-  return (await readClosedFolders(context, { topicId, partition, unopened }, request)) ?? read;
+  const found = (await readClosedFolders(context, { topicId, partition, unopened }, request)) ?? read;
+  if (found !== undefined || unopened === undefined) return found;
+  // The asking replica then knows that this one has no better copy.
+  return {
+    batches: [],
+    endOffset: startOffset,
+    leaderEpoch: -1,
+    logStartOffset: 0,
+    compactionEnd: unknownCompaction,
+  };
 }
 
 export async function readReplica(
@@ -86,11 +101,8 @@ export async function readReplica(
   return readReplicaResponse({ ...read, batches: read.batches.map((bytes) => ({ bytes })) });
 }
 
-/**
- * The sources for one attempt, the nearest first. The page cache of this broker may have what its device has lost. A broker that does not
- * answer is asked only once.
- */
-export function replicaSources(
+/** The nearest is first. The page cache of this broker may have what its device has lost. A broker that does not answer is asked only once. */
+function brokerSources(
   { brokerId, replicas, calls }: SourceOptions,
   { topicId, partition }: PartitionIdentity,
 ): Map<BrokerId, BatchSource> {
@@ -119,4 +131,18 @@ export function replicaSources(
   const here: BatchSource = (wanted) =>
     readHere(replicas, readReplicaRequest({ ...wanted, topicId, partition }));
   return new Map([[brokerId, here], ...others.map((id) => [id, sourceOf(id)] as const)]);
+}
+
+/** The sources for one attempt, in the order in which they are asked. `buckets` has the bucket, if the log has objects there. */
+export function repairSources(
+  options: SourceOptions,
+  identity: PartitionIdentity,
+  buckets: readonly BatchSource[] = [],
+): BatchSource[] {
+  const brokers = brokerSources(options, identity);
+  const topic = options.replicas.storedTopic(identity.topicId);
+  const state = topic?.image.partitions[identity.partition];
+  return state !== undefined && isCompacted(topic!.config)
+    ? withUnconfirmed(brokers, state.replicas, buckets)
+    : [...brokers.values(), ...buckets];
 }

@@ -8,7 +8,7 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { RecoveryPoint } from '../../../log/files/recovery-checkpoint.ts';
 import type { StoreWithDamage } from '../../../log/recovery/late-opening.ts';
 import { UnopenedRepair } from '../../../log/repair/unopened-repair.ts';
-import { replicaSources, type SourceOptions } from './replica-reads.ts';
+import { repairSources, type SourceOptions } from './replica-reads.ts';
 
 export interface UnopenedOptions extends SourceOptions {
   readonly tasks: Tasks;
@@ -44,7 +44,7 @@ export function healUnopened(options: UnopenedOptions): void {
       await attempts.repair.attempt({
         name: `${topic.name}-${partition}`,
         config: topic.config,
-        sources: [...replicaSources(options, kept).values()],
+        sources: repairSources(options, kept),
         isIrreplaceable: damage === 'irreplaceable',
       });
       attempts.dueAt = clock.monotonic() + backoffMs(attempts.failures++, passMs, retryMsMax);

@@ -1,11 +1,16 @@
 // Each batch has an intact copy, but other damage is in the way: around that copy, or in the list of aborted transactions.
 
 import { strict as assert } from 'node:assert';
-import { type BatchSource, withUnconfirmed } from '../../../../broker/log/repair/batch-source.ts';
+import {
+  type BatchSource,
+  unknownCompaction,
+  withUnconfirmed,
+} from '../../../../broker/log/repair/batch-source.ts';
 import { readIntactBatches } from '../../../../broker/log/repair/intact-batches.ts';
 import type { BrokerId } from '../../../../common/base/brand.ts';
-import { batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
-import { contentOf, damage, positionOf, repair, type Replica, replicaOf, zero } from '../replicas.ts';
+import { batchHeaderBytes, placeBatch } from '../../../../common/protocol/record-batch.ts';
+import { batchOf, record } from '../../../support/wire/batch.ts';
+import { contentOf, damage, keyed, positionOf, repair, type Replica, replicaOf, zero } from '../replicas.ts';
 
 export const stories: Record<string, () => Promise<void>> = {};
 const story = (title: string, run: () => Promise<void>): void => void (stories[title] = run);
@@ -17,12 +22,12 @@ function destroy(replica: Replica, ...batches: number[]): void {
 }
 
 /** The sources of a compacted log. Undefined stands for a replica that is down. */
-function sourcesOf(...replicas: (Replica | undefined)[]): BatchSource[] {
+function sourcesOf(...replicas: (Replica | BatchSource | undefined)[]): BatchSource[] {
   const ids = replicas.map((_, at) => at as BrokerId);
-  const sourceOf =
-    (replica: Replica | undefined): BatchSource =>
-    async (wanted) =>
-      replica && readIntactBatches(replica.stored, wanted);
+  const sourceOf = (replica: Replica | BatchSource | undefined): BatchSource =>
+    typeof replica === 'function'
+      ? replica
+      : async (wanted) => replica && readIntactBatches(replica.stored, wanted);
   return withUnconfirmed(new Map(ids.map((id) => [id, sourceOf(replicas[id])])), ids);
 }
 
@@ -87,22 +92,70 @@ story('the last copy of a batch is used, although it lies between two destroyed 
     assert.equal(await contentOf(one), 'a=0 b=0 c=0 d=0 e=0 x=1', 'the log has wrong records');
 });
 
-story('a moved batch between two destroyed ones does not replace a confirmed copy', async () => {
-  const script = 'a=0 b=0 c=0 x=0,d=0 e=0 | x=1';
-  const replica = await replicaOf(script);
-  const other = await replicaOf(script);
-  await other.clean();
+/** In the first replica, `c=0` has moved to the offset of `b=0`, between destroyed batches. Only the last replica has `b=0`. */
+async function withMovedBatch(): Promise<readonly [Replica, Replica, Replica]> {
+  const replicas = await Promise.all([1, 2, 3].map(() => replicaOf('a=0 b=0 c=0 x=0,d=0 e=0 | x=1')));
+  const [replica, second, last] = replicas as [Replica, Replica, Replica];
+  for (const other of [second, last]) await other.clean();
   const lowered = positionOf(replica, 2) + 7;
-  destroy(replica, 1, 3);
+  destroy(replica, 0, 1, 3);
   damage(replica, lowered, 1, (byte) => byte - 1);
-  assert.equal(await repair(replica, ...sourcesOf(replica, other)), 'swapped', 'the repair has failed');
-  assert.equal(await contentOf(replica), 'a=0 b=0 c=0 d=0 e=0 x=1', 'the log has wrong records');
+  destroy(second, 1);
+  return [replica, second, last];
+}
+
+story('a moved batch between two destroyed ones does not replace a confirmed copy', async () => {
+  const replicas = await withMovedBatch();
+  assert.equal(await repair(replicas[0], ...sourcesOf(...replicas)), 'swapped', 'the repair has failed');
+  assert.equal(await contentOf(replicas[0]), 'a=0 b=0 c=0 d=0 e=0 x=1', 'the log has wrong records');
+});
+
+story('a moved batch does not replace a copy that an older release cannot supply', async () => {
+  const [replica, second, last] = await withMovedBatch();
+  const fetched: BatchSource = async (wanted) => ({
+    ...(await readIntactBatches(last.stored, wanted)),
+    endOffset: wanted.startOffset,
+    compactionEnd: unknownCompaction,
+  });
+  const outcome = await repair(replica, ...sourcesOf(replica, second, fetched));
+  assert.equal(outcome, 'not repaired', 'a wrong batch is taken');
 });
 
 story('a batch between two destroyed ones does not stand for another offset', async () => {
   const replica = await replicaOf(enclosing);
   destroy(replica, 1, 3);
-  const wanted = { startOffset: 1, endOffset: 6, dropsAborted: false, takesUnconfirmed: true };
+  const wanted = { startOffset: 2, endOffset: 6, dropsAborted: false, takesUnconfirmed: true };
   const { batches, endOffset } = await readIntactBatches(replica.stored, wanted);
   assert.deepEqual([batches, endOffset], [[], 1], 'a wrong batch is given');
+});
+
+story('the last copy of a batch is found between a gap and a destroyed batch', async () => {
+  const script = 'a=0 x=0,b=0 x=0 c=0 x=0,d=0 e=0 | x=1';
+  const replica = await replicaOf(script);
+  const other = await replicaOf(script);
+  await other.clean();
+  destroy(replica, 3);
+  destroy(other, 1, 3);
+  assert.notEqual(
+    await repair(replica, ...sourcesOf(replica, other)),
+    'not repaired',
+    'the repair has failed',
+  );
+  await repair(other, replica);
+  await other.clean();
+  assert.equal(await contentOf(other), 'a=0 b=0 c=0 d=0 e=0 x=1', 'the log has wrong records');
+});
+
+story('a batch within a record does not stand for the damaged batch of that record', async () => {
+  const inner = batchOf([keyed('c=forged')]);
+  placeBatch(inner, 0, 2, 0);
+  const replicas = await Promise.all([1, 2].map(() => replicaOf('a=0 b=0')));
+  for (const replica of replicas) await replica.append(batchOf([record(inner)]));
+  const [flipped, destroyed] = replicas as [Replica, Replica];
+  damage(flipped, positionOf(flipped, 2) + 30);
+  destroy(flipped, 1);
+  destroy(destroyed, 2);
+  const wanted = { startOffset: 2, endOffset: 3, dropsAborted: false, takesUnconfirmed: true };
+  for (const { stored } of replicas)
+    assert.deepEqual((await readIntactBatches(stored, wanted)).batches, [], 'a wrong batch is given');
 });
