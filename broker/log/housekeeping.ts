@@ -14,6 +14,7 @@ import { sealedSegments } from './segment/sealed-segments.ts';
 import type { Segment } from './segment/segment.ts';
 import { boundFirstTimestamp, retentionTime } from './segment/segment-age.ts';
 import { SegmentTimes } from './segment-times.ts';
+import { isNearlyFull } from './space-margin.ts';
 import type { StoredPartition } from './stored-partition.ts';
 
 export interface HousekeepingLimits extends TriggerLimits {
@@ -215,6 +216,8 @@ export class Housekeeping {
     const start = log.segments[count]!.baseOffset as Offset;
     await this.#store.deleteRecordsBefore(stored, start, 'retention');
     if (isOutdated()) return 0;
+    // The records are deleted for clients. The first pass after the save of the restore point frees their space.
+    if (stored.cutStartOffset < start && !isNearlyFull(this.#store)) return 0;
     return (await log.steps.run(() => this.#dropBelow(stored, start, permit))) ?? 0;
   }
 

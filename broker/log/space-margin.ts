@@ -19,6 +19,20 @@ const measurementMs = 1_000;
 /** The smallest append may take a block. */
 const blockBytes = 4096;
 
+/** Nothing delays a deletion on a disk with less free space. */
+export const freeShareMin = 0.1;
+
+export function isNearlyFull(store: { readonly state: string; readonly context: MarginContext }): boolean {
+  if (store.state === 'full') return true;
+  try {
+    const { freeBytes, totalBytes } = store.context.disk.space(store.context.directory);
+    return freeBytes < freeShareMin * totalBytes;
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    return false;
+  }
+}
+
 function hasOnlyMarkers(run: Uint8Array): boolean {
   for (let at = 0; at < run.length; at += batchBytes(run, at)) if (!isControlBatch(run, at)) return false;
   return true;

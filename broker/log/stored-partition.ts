@@ -67,6 +67,7 @@ export class StoredPartition {
   readonly traffic: PartitionTraffic;
   readonly cover: CheckpointCover;
   #cutOffset = Infinity as Offset;
+  #cutStartOffset = Infinity as Offset;
   #listener = noListener;
   #durable: Offset;
   #highWatermark = 0 as Offset;
@@ -177,6 +178,11 @@ export class StoredPartition {
   /** A restore point has yet to save the log as it was at this last stable offset. Compaction and local retention stay below it. */
   get cutOffset(): Offset {
     return this.#cutOffset;
+  }
+
+  /** A restore point has yet to save the records from here on. The log start may pass them, but their segments stay while the disk has room. */
+  get cutStartOffset(): Offset {
+    return this.#cutStartOffset;
   }
 
   /** The number of restore points that copy the log now. They may have a record, and not yet its tombstone or marker. */
@@ -309,8 +315,13 @@ export class StoredPartition {
     this.#cutOffset = offset;
   }
 
+  pinCutStart(offset: Offset): void {
+    this.#cutStartOffset = offset;
+  }
+
   unpinCut(): void {
     this.pinCut(Infinity as Offset);
+    this.pinCutStart(Infinity as Offset);
   }
 
   raiseExpiredEnd(offset: number): void {

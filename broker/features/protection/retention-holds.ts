@@ -6,8 +6,7 @@
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { isRetired } from '../../core/metadata/feature-records/fold.ts';
 import { firstHeldOffset, type GroupHold } from './rules/expiry-rules.ts';
-import type { LogStore } from '../../log/log-store.ts';
-import { DiskError } from '../../../common/port/disk.ts';
+import { freeShareMin, isNearlyFull } from '../../log/space-margin.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeLogDirsApi } from '../../../common/protocol/generated/describe-log-dirs.ts';
 import {
@@ -25,21 +24,6 @@ export interface HoldWarning {
   readonly topic: string;
   readonly group: string;
   readonly reason: Exclude<GroupHold, number>;
-}
-
-/** Nothing delays retention on a disk with less free space. */
-const freeShareMin = 0.1;
-
-function isNearlyFull({ state, kept, context: { disk, directory } }: LogStore): boolean {
-  // Kept records go first, and at a higher limit of free space (`../../host/kept-upkeep.ts`).
-  if (kept.goesFirst) return false;
-  try {
-    const { freeBytes, totalBytes } = disk.space(directory);
-    return state === 'full' || freeBytes < freeShareMin * totalBytes;
-  } catch (error) {
-    if (!(error instanceof DiskError)) throw error;
-    return state === 'full';
-  }
 }
 
 /** By `topic id/partition`. */
@@ -110,7 +94,8 @@ export class RetentionHolds {
 
   async #askIsFull(id: BrokerId): Promise<boolean> {
     const { brokerId, calls, replicas } = this.#dependencies;
-    if (id === brokerId) return isNearlyFull(replicas.store);
+    // Kept records go first, and at a higher limit of free space (`../../host/kept-upkeep.ts`).
+    if (id === brokerId) return !replicas.store.kept.goesFirst && isNearlyFull(replicas.store);
     const { results = [] } = (await calls.askOther(id, describeLogDirsApi, { topics: [] })) ?? {};
     return results.some(
       ({ usableBytes, totalBytes }) => totalBytes > 0 && usableBytes < freeShareMin * totalBytes,

@@ -254,7 +254,9 @@ export class LogCleaner {
     if (!(await this.#isDueAfterCheckpoint(stored)) || this.#mustStop) return false;
     const ofReplicas = (await this.#options.otherReplicas?.removalLimits(stored)) ?? noRemovalLimits;
     // A full copy that begins during this cleaning is safe: a tombstone or marker goes only if an earlier cleaning has removed its records.
-    const limits = stored.pointSaves > 0 ? noRemovals : ofReplicas;
+    // A tombstone below the log start has removed none of them, and a restore point may still need those segments.
+    const limits =
+      stored.pointSaves > 0 || stored.cutStartOffset < stored.log.logStartOffset ? noRemovals : ofReplicas;
     // The log may have been truncated while the other replicas answered.
     const range = this.#dueRange(stored, stored.log.checkpoints.cleanableEnd);
     if (range === undefined || this.#mustStop) return false;

@@ -41,6 +41,9 @@ const retentionSlackMs = 8_000;
 /** The time for the deletion of one page of objects. Only runs with small pages fill one. */
 const pageDeletionMsMax = 15_000;
 
+/** Deleted segments stay for a running restore point. If it fails, that takes 30 s for each of its four steps, and a minute more. */
+const failingPointMsMax = 200_000;
+
 const ledBy = ({ newest }: PartitionHistory) => newest!.leader;
 
 /** A record of format 0 has no timestamp, so it ages from the time of its write. */
@@ -185,24 +188,25 @@ export class FinalChecks {
         20_000,
       );
     }
-    for (const history of fixture.setup.features.has('retention by size') ? this.#histories : [])
-      await fixture.until(
-        `${when}, ${history.name} obeys retention.bytes`,
-        () => this.#obeysSize(history),
-        20_000,
-      );
+    for (const history of fixture.setup.features.has('retention by size') ? this.#histories : []) {
+      const claim = `${when}, ${history.name} obeys retention.bytes`;
+      await fixture.until(claim, () => this.#obeysSize(history, 'kept'), 20_000);
+      await fixture.until(`${claim} on its disks`, () => this.#obeysSize(history, 'all'), failingPointMsMax);
+    }
   }
 
   /**
    * Retention deletes the oldest segment if the others still have `retention.bytes`. A follower may have smaller
    * segments than its leader, and needs each one with records that the leader's disk has.
    */
-  #obeysSize(history: PartitionHistory): boolean {
+  #obeysSize(history: PartitionHistory, counted: 'kept' | 'all'): boolean {
     const replicas = this.#replicasOf(history);
     return replicas.every(({ stored: { log } }) => {
       const { cleanupPolicy } = log.config;
-      const oldest = log.segments[0]!;
-      if (!cleanupPolicy.includes('delete') || log.size - oldest.size < retentionBytes) return true;
+      const segments = log.segments.slice(counted === 'all' ? 0 : log.segmentIndexFor(log.logStartOffset));
+      const oldest = segments[0]!;
+      const laterBytes = segments.slice(1).reduce((sum, { size }) => sum + size, 0);
+      if (!cleanupPolicy.includes('delete') || laterBytes < retentionBytes) return true;
       const led = replicas.find(({ leader }) => leader !== undefined)?.stored.log;
       return led !== undefined && led !== log && oldest.nextOffset > led.localStartOffset;
     });

@@ -1,19 +1,14 @@
 // A restore point is one cut: each transaction is whole or absent, with its offsets, and no later record is in it.
 
 import assert from 'node:assert/strict';
-import { mock } from 'node:test';
-import { SaveJobs } from '../../../broker/features/backups/points/save-jobs.ts';
-import { ObjectStoreError } from '../../../common/port/object-store.ts';
-import type { SavePartitionsRequest } from '../../../common/protocol/generated/save-partitions.ts';
 import { readers } from '../scenario/scenario-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
+import { beginPoint, isNewestCut, withAnswers } from './cut/steps.ts';
 import { exported } from './invalid-fixture.ts';
 import { commit, committed, keysIn, loseAll, restore, served, takePoint } from './restore-fixture.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 import { briefRecordsOf, restoreOrders } from './topic-restore-fixture.ts';
-
-const isNewestCut = (fixture: TieredFixture): boolean => keysIn(fixture, 'points').at(-1)!.endsWith('-00');
 
 const topics = [orders, 'payments', 'invoices'];
 
@@ -57,37 +52,6 @@ async function assertWholeAfterRestore(fixture: TieredFixture): Promise<void> {
   for (const topic of topics) assert.deepEqual(await served(fixture, topic), values, topic);
 }
 
-/** Resolves when a point is cut, and its first point file waits. The result lets it go on, and resolves when it is written. */
-async function beginPoint(fixture: TieredFixture): Promise<() => Promise<unknown>> {
-  const { bucket, cluster } = fixture;
-  // The groups are saved first.
-  await commit(fixture, 0);
-  let isWaiting = false;
-  bucket.onRequest = (operation, key) => {
-    if (operation !== 'put' || !key.includes('/copies/')) return;
-    isWaiting = true;
-    throw new ObjectStoreError('throttled', 'withheld');
-  };
-  const point = takePoint(fixture);
-  await cluster.until(() => isWaiting);
-  return () => {
-    bucket.onRequest = () => {};
-    return point;
-  };
-}
-
-/** Lets `change` delay or alter the requests that leaders get, while `work` runs. */
-async function withRequests(
-  change: (request: SavePartitionsRequest) => Promise<SavePartitionsRequest>,
-  work: () => Promise<unknown>,
-): Promise<void> {
-  const answer = Object.getOwnPropertyDescriptor(SaveJobs.prototype, 'answer')!.value as SaveJobs['answer'];
-  const mocked = mock.method(SaveJobs.prototype, 'answer', async function (this: SaveJobs, request) {
-    return answer.call(this, await change(request));
-  } as SaveJobs['answer']);
-  await work().finally(() => mocked.mock.restore());
-}
-
 for (const [kind, configs] of Object.entries({ plain: {}, tiered }))
   scenario(`transactions in ${kind} topics are whole or absent, with their offsets`, async (fixture) => {
     await createTopics(fixture, configs);
@@ -108,11 +72,11 @@ for (const slowAttempts of [1, Infinity])
     async (fixture) => {
       await createTopics(fixture);
       const stop = await startTransactions(fixture, 200);
-      await withRequests(
-        async (request) => {
+      await withAnswers(
+        async (request, usual) => {
           const isLate = request.round < slowAttempts && request.notes.length === 1;
           if (isLate) await fixture.sleep(800);
-          return request;
+          return usual(request);
         },
         () => takePoint(fixture),
       );
@@ -143,8 +107,8 @@ scenario(
     const { cluster } = fixture;
     await createTopics(fixture);
     await fixture.write(2);
-    await withRequests(
-      (request) => Promise.resolve(request.cutStep === '' ? request : { ...request, pointId: '' }),
+    await withAnswers(
+      (request, usual) => usual({ ...request, cutStep: '', notes: [] }),
       () => takePoint(fixture),
     );
     assert.equal(

@@ -1,6 +1,8 @@
 // The part of one broker in the cut of a restore point (`point-cut.ts`): it holds its commits, and notes the ends of the logs that it leads.
 // One object serves one round.
 
+import type { Offset } from '../../../../common/base/brand.ts';
+import type { EpochPairs } from '../../../../common/base/leader-epochs.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type {
@@ -27,6 +29,8 @@ export interface CutNotesContext {
 export interface CutNote {
   readonly leaderEpoch: number;
   readonly startOffset: number;
+  /** A log forgets the epochs below its start. */
+  readonly epochs: EpochPairs;
   readonly stableOffset: number;
   /** The high watermark, so that no clean election takes a noted record away. */
   readonly endOffset: number;
@@ -34,12 +38,15 @@ export interface CutNote {
 
 /** Compaction and local retention wait at most this long for a save. */
 const pinMsMax = 900_000;
+/** After this time without a request, the point has ended or failed. Nothing waits for it any longer. */
+const silenceMsMax = 60_000;
 
 export class CutNotes {
   readonly #context: CutNotesContext;
   readonly #notes = new Map<string, CutNote>();
   readonly #pinned = new Set<StoredPartition>();
   #unpinning: TimerHandle | undefined;
+  #givingUp: TimerHandle | undefined;
   #hold: CommitHold | undefined;
 
   constructor(context: CutNotesContext) {
@@ -64,12 +71,21 @@ export class CutNotes {
     const leader = this.#context.replicas.storedTopic(topicId)?.replicas[index]?.leader;
     if (leader?.leaderEpoch !== leaderEpoch || !leader.knowsHighWatermark) return;
     const { stored, highWatermark: endOffset, lastStableOffset: stableOffset } = leader;
-    const startOffset = stored.log.logStartOffset;
-    this.#notes.set(partitionKey({ topicId, index }), { leaderEpoch, startOffset, stableOffset, endOffset });
-    if (!isCompacted(stored.log.config) && stableOffset >= endOffset) return;
-    stored.pinCut(stableOffset);
+    const { logStartOffset: startOffset, epochs, config } = stored.log;
+    const note = { leaderEpoch, startOffset, epochs: epochs.pairs, stableOffset, endOffset };
+    this.#notes.set(partitionKey({ topicId, index }), note);
     this.#pinned.add(stored);
-    this.#unpinning ??= this.#context.tasks.after(pinMsMax, () => this.#unpinAll());
+    stored.pinCutStart(startOffset);
+    if (isCompacted(config) || stableOffset < endOffset) stored.pinCut(stableOffset);
+    this.#unpinning ??= this.#context.tasks.after(pinMsMax, () => {
+      for (const one of this.#pinned) one.pinCut(Infinity as Offset);
+    });
+  }
+
+  /** Call it for each request of the round. */
+  onRequest(): void {
+    this.#givingUp?.cancel();
+    this.#givingUp = this.#context.tasks.after(silenceMsMax, () => this.close());
   }
 
   /** Undefined if this leader has taken no note. */
@@ -83,13 +99,10 @@ export class CutNotes {
     if (this.#pinned.delete(stored)) stored.unpinCut();
   }
 
-  #unpinAll(): void {
-    for (const stored of this.#pinned) this.unpin(stored);
-  }
-
   close(): void {
     this.#hold?.end();
     this.#unpinning?.cancel();
-    this.#unpinAll();
+    this.#givingUp?.cancel();
+    for (const stored of this.#pinned) this.unpin(stored);
   }
 }

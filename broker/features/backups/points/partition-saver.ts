@@ -4,9 +4,11 @@
 // For example, the high watermark is 500, and a transaction is open from 400 on. Objects get the offsets below 400, and a point file
 // gets 400 to 499. The files of the last point are reused, so an idle partition makes no request.
 //
-// With a note of the cut, the save ends at the noted offsets, however far the log and its objects have grown since.
+// With a note of the cut, the save ends at the noted offsets, however far the log and its objects have grown since. It also begins at
+// the noted start: the segments of records that were deleted since are still on the disk (`cut-notes.ts`). Objects do not wait like that.
 
 import type { Offset } from '../../../../common/base/brand.ts';
+import { LeaderEpochs } from '../../../../common/base/leader-epochs.ts';
 import { type ChunkPool, releaseChunks } from '../../../../common/base/chunk.ts';
 import type {
   SavedPartition,
@@ -19,9 +21,10 @@ import type { PartitionLeader } from '../../../host/replication/partition-leader
 import type { HostedTopic } from '../../../host/replication/hosting/hosted-topics.ts';
 import { shortenFirstGap } from '../../../log/batch/empty-batches.ts';
 import { isCompacted } from '../../../log/log-config.ts';
-import { readInBackground } from '../../../log/read/admitted-reads.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import { readAdmitted } from '../../../log/read/admitted-reads.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
-import { nextOffsetOf } from '../../../log/read/log-reader.ts';
+import { nextOffsetOf, nothingRead, readCold } from '../../../log/read/log-reader.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import type { TieredStorage } from '../../tiering/tiered-storage.ts';
@@ -90,6 +93,10 @@ const markersMsMax = 10_000;
 const uploadMsMax = 300_000;
 const blockBytes = 1 << 20;
 
+/** It is below the log start while the segments of deleted records are still on the disk. */
+const firstOffsetOnDisk = (log: PartitionLog): number =>
+  log.hasRemoteRecords ? log.localStartOffset : Math.min(log.segments[0]!.baseOffset, log.logStartOffset);
+
 export class PartitionSaver {
   readonly #context: SaverContext;
   readonly #order: SaveOrder;
@@ -139,23 +146,27 @@ export class PartitionSaver {
     // A gap has offsets that are neither on this disk nor in an object.
     const gap = manager?.gaps[0];
     if (gap !== undefined) throw new SaveError(`the bucket lacks its offsets ${gap.from} to ${gap.end - 1}`);
-    const cut = this.#usableNote();
+    const needsObjects = isTiered || log.hasRemoteRecords;
+    const cut = this.#usableNote(needsObjects || isEmptied);
     const ends = cut ?? { endOffset: leader.highWatermark, stableOffset: leader.lastStableOffset };
-    const startOffset = isEmptied ? ends.endOffset : log.logStartOffset;
+    const logStart = cut === undefined || needsObjects ? log.logStartOffset : cut.startOffset;
+    const startOffset = isEmptied ? ends.endOffset : logStart;
     // An object has the later outcome of a transaction that was open at the cut. So point files get its records.
     const inObjects = Math.min(Math.max(objectsEnd, log.localStartOffset), cut?.stableOffset ?? Infinity);
-    const filesOffset = isEmptied ? startOffset : Math.max(startOffset, inObjects);
+    const filesOffset = isEmptied || !needsObjects ? startOffset : Math.max(startOffset, inObjects);
     const { topicId, partition: index, cleanedOffset } = log;
-    const files = isEmptied || filesOffset >= wanted ? [] : await this.#filesFrom(filesOffset, ends);
+    const files =
+      isEmptied || filesOffset >= wanted ? [] : await this.#filesFrom(filesOffset, { ...ends, startOffset });
     this.#requireLeader();
     const endOffset = files.at(-1)?.endOffset ?? filesOffset;
     const offsets = {
+      startAtCut: cut !== undefined && !isEmptied && cut.startOffset < startOffset ? cut.startOffset : -1,
       startOffset,
       filesOffset,
       endOffset,
       cleanedOffset: this.#hasOutdatedFiles ? outdatedByCompaction : cleanedOffset,
     };
-    const epochs = log.epochs.starts.filter((start) => start.startOffset <= endOffset);
+    const epochs = this.#epochsFrom(startOffset).starts.filter((start) => start.startOffset <= endOffset);
     const isCut = cut !== undefined && endOffset <= Math.max(cut.endOffset, startOffset);
     const hasTransactions =
       isTiered &&
@@ -166,15 +177,16 @@ export class PartitionSaver {
   }
 
   /** Undefined if the log can no longer be saved as it was at the cut. */
-  #usableNote(): CutNote | undefined {
+  #usableNote(mayLackStart: boolean): CutNote | undefined {
     const { topic, leader, note } = this.#order;
     if (note === undefined) return undefined;
-    const { localStartOffset, logStartOffset, partition } = leader.stored.log;
+    const { log } = leader.stored;
+    const { logStartOffset, partition } = log;
     const { fold } = topic.image;
     // The keys may have reached their new partition only after its note.
     if (fold !== undefined && closes(fold, partition) && logStartOffset > note.startOffset) return undefined;
-    const filesOffset = Math.max(note.stableOffset, logStartOffset);
-    return filesOffset < Math.min(note.endOffset, localStartOffset) ? undefined : note;
+    const filesOffset = mayLackStart ? Math.max(note.stableOffset, logStartOffset) : note.startOffset;
+    return filesOffset < Math.min(note.endOffset, firstOffsetOnDisk(log)) ? undefined : note;
   }
 
   #requireLeader(): void {
@@ -210,13 +222,24 @@ export class PartitionSaver {
     return end();
   }
 
+  #epochsFrom(offset: number): LeaderEpochs {
+    const { leader, note } = this.#order;
+    const { epochs, logStartOffset } = leader.stored.log;
+    if (note === undefined || offset >= logStartOffset) return epochs;
+    const all = new LeaderEpochs(note.epochs);
+    // A mirror may have copied further epochs since.
+    for (const { epoch, startOffset } of epochs.starts)
+      if (epoch > (all.latest()?.epoch ?? -1)) all.assign(epoch, startOffset);
+    return all;
+  }
+
   #epochBefore(offset: number): number {
-    return this.#order.leader.stored.log.epochs.epochFor((offset - 1) as Offset) ?? -1;
+    return this.#epochsFrom(offset - 1).epochFor((offset - 1) as Offset) ?? -1;
   }
 
   async #filesFrom(
     from: number,
-    ends: Pick<CutNote, 'endOffset' | 'stableOffset'>,
+    ends: Pick<CutNote, 'startOffset' | 'endOffset' | 'stableOffset'>,
   ): Promise<SavedPartitionFile[]> {
     const { leader, previous, pointId, historyBytes } = this.#order;
     const { log, expiredEnd } = leader.stored;
@@ -232,7 +255,7 @@ export class PartitionSaver {
     });
     const reusedEnd = reusable.at(-1)?.endOffset ?? Infinity;
     this.#hasOutdatedFiles = reusable.length > 0 && previous?.cleanedOffset !== log.cleanedOffset;
-    const outdated = keepsHistory ? undefined : fileWithDeletedRecords(reusable, log.logStartOffset);
+    const outdated = keepsHistory ? undefined : fileWithDeletedRecords(reusable, ends.startOffset);
     let files = outdated === undefined ? reusable : [];
     const earlier = outdated ? [outdated] : filesBeforeCompaction(previous, log.cleanedOffset);
     // The new first file must end where the old one did, however small it is. Only then do the others continue it.
@@ -281,7 +304,9 @@ export class PartitionSaver {
     while (!hasEnded && bytes < bytesMax && endOffset < limitOffset) {
       this.#requireLeader();
       const range = { offset: endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
-      const read = await readInBackground(log, range, { pool, crc32c: ports.crc32c });
+      const read = await readAdmitted(log, range, 'background', () =>
+        log.closed ? nothingRead : readCold(log, range, { pool, crc32c: ports.crc32c }),
+      );
       const copies = read.parts.map((part) => new Uint8Array(part));
       releaseChunks(read.chunks);
       // The empty batch for a gap may begin within the file before, which has other batches for those offsets.
@@ -292,7 +317,7 @@ export class PartitionSaver {
         continue;
       }
       // A read silently skips segments that retention has deleted meanwhile, which would leave a gap in the point file.
-      if (read.bytes === 0 || log.localStartOffset > endOffset)
+      if (read.bytes === 0 || firstOffsetOnDisk(log) > endOffset)
         throw new SaveError('records were deleted during the copy');
       for (const batches of copies) {
         const length = earlierEndIn(batches, { bytes, endOffset }, earlier, bytesMin) ?? batches.length;

@@ -64,6 +64,8 @@ const shardsIn = ({ topics }: MetadataImage): readonly PartitionImage[] =>
 const leadersOf = (partitions: readonly PartitionImage[]): BrokerId[] =>
   [...new Set(partitions.map(({ leader }) => leader))].filter((id) => id !== noLeader);
 
+const leadersIn = (image: MetadataImage): BrokerId[] => leadersOf(wantedPartitions(image).map(stateOf));
+
 export class PointCut {
   readonly #context: CutContext;
   readonly #name: Pick<SavePartitionsRequest, 'pointId' | 'round'>;
@@ -80,7 +82,7 @@ export class PointCut {
     if (shardsIn(before).some(({ leader }) => leader === noLeader))
       throw new CutError(`a partition of ${transactionTopicName} has no leader`);
     // No commit waits for a broker that is down, or for a new connection.
-    await this.#askAll(leadersOf(wantedPartitions(before).map(stateOf)), 'greet');
+    await this.#askAll(leadersIn(before), 'greet');
     const coordinators = leadersOf(shardsIn(before));
     const cut = await this.#holdAndNote(coordinators).catch(async (error: unknown) => {
       await this.#askAll(coordinators, 'release');
@@ -100,6 +102,13 @@ export class PointCut {
     if (cut.ofGroups.some(isReplaced) || wantedPartitions(cut.image).some(isReplaced))
       throw new CutError('a leader has changed');
     return cut;
+  }
+
+  /** Tells all leaders that the point goes on, so that they keep the records of their notes. */
+  async renew(): Promise<void> {
+    const { ask, metadata } = this.#context;
+    const request = savePartitionsRequest({ ...this.#name, cutStep: 'greet' });
+    await Promise.all(leadersIn(metadata.image()).map((id) => ask(id, request)));
   }
 
   async #holdAndNote(coordinators: readonly BrokerId[]): Promise<TakenCut> {

@@ -56,6 +56,8 @@ interface PendingSave extends WantedPartition {
  */
 const patienceMs = 30_000;
 const retryMs = 500;
+/** A leader gets no other request while the saves of an earlier step run. */
+const renewalMs = 15_000;
 const partitionsPerRequest = 2_000;
 /** After a compaction, a leader can reuse only files that it sees. A request shows this many: 1.3 MB for 160 GB. */
 const compactedFilesPerRequest = 20_000;
@@ -76,6 +78,7 @@ export class PointSurvey {
   readonly #saved: Map<string, SavedLog>;
   #round = 0;
   #failures = 0;
+  #renewedAt = 0;
 
   constructor(context: SurveyContext, id: string, previous: readonly SavedLog[]) {
     this.#context = context;
@@ -115,7 +118,8 @@ export class PointSurvey {
   }
 
   async #survey(cut: TakenCut | undefined): Promise<{ point: RestorePoint; all: WantedPartition[] }> {
-    const { metadata, nextTime } = this.#context;
+    const { metadata, nextTime, ports } = this.#context;
+    this.#renewedAt = ports.clock.monotonic();
     this.#timeMs = cut?.timeMs ?? nextTime();
     const ofGroups = cut?.ofGroups ?? wantedPartitions(metadata.image()).filter(isOfGroups);
     const isAtCut = await this.#saveStep(ofGroups);
@@ -148,6 +152,7 @@ export class PointSurvey {
     const pending = new Map(partitions.map((one): [string, PendingSave] => [partitionKey(one), { ...one }]));
     while (pending.size > 0) {
       this.#context.requireActive();
+      await this.#renewIfDue();
       const byLeader = Map.groupBy(pending.values(), (one) => this.#leaderOf(one));
       await Promise.all(
         Array.from(byLeader, ([leader, own]) =>
@@ -157,6 +162,13 @@ export class PointSurvey {
       if (pending.values().some(({ failsSince }) => failsSince !== undefined))
         await this.#context.pause(retryMs);
     }
+  }
+
+  async #renewIfDue(): Promise<void> {
+    const nowMs = this.#context.ports.clock.monotonic();
+    if (nowMs - this.#renewedAt < renewalMs) return;
+    this.#renewedAt = nowMs;
+    await new PointCut(this.#context, { pointId: this.#id, round: this.#round }).renew();
   }
 
   /** Asks one leader to save partitions. Removes those from `pending` that are saved, removed, or given up. */

@@ -82,6 +82,7 @@ export class SaveJobs {
       this.#notes.close();
       this.#notes = new CutNotes(this.#broker);
     }
+    this.#notes.onRequest();
     if (request.cutStep !== '') return savePartitionsResponse(await this.#notes.answer(request));
     const jobs = this.#jobs;
     const asked = partitions.map((one) => jobs.get(partitionKey(one)) ?? this.#start(pointId, one));

@@ -25,7 +25,7 @@ import {
   type RestorePlan,
   transactionalTopics,
 } from '../rules/restore/plan-draft.ts';
-import { hasObjects } from '../rules/saved-log.ts';
+import { hasObjects, startAtPoint } from '../rules/saved-log.ts';
 import { withLostMarkers, withNewestObjects } from './newest-objects.ts';
 import { writeRestoreInvalidations } from './restore-invalidations.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
@@ -124,7 +124,7 @@ async function missingSinceEarlierRestore(
 ): Promise<MissingRecords[]> {
   const first = points.find(({ timeMs }) => timeMs === point.timeMs)!;
   const restored = first.key === point.key ? undefined : await store.readPartly(first);
-  const starts = new Map(restored?.partitions.map((saved) => [partitionKey(saved), saved.startOffset]));
+  const starts = new Map(restored?.partitions.map((saved) => [partitionKey(saved), startAtPoint(saved)]));
   return partitions.flatMap((saved) => {
     const from = starts.get(partitionKey(saved)) ?? Infinity;
     const end = saved.startOffset;

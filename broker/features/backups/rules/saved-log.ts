@@ -28,6 +28,10 @@ const rangeBytes = 8 << 20;
 
 export const hasObjects = ({ startOffset, filesOffset }: SavedLog): boolean => startOffset < filesOffset;
 
+/** The log start at the time of the point. A restore names the offsets from here up to its own start as missing. */
+export const startAtPoint = ({ startAtCut, startOffset }: SavedLog): number =>
+  startAtCut < 0 ? startOffset : startAtCut;
+
 /** The valid offsets of each object between `from` and `filesOffset`, sorted by the first one. */
 export function validPartsOf(
   { epochs, filesOffset }: SavedLog,

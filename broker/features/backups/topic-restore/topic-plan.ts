@@ -12,7 +12,7 @@ import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
 import { imageOf, partitionKey } from '../../bucket/rules/point-format.ts';
 import { withNewestObjects } from '../restore/newest-objects.ts';
 import { RestoreError } from '../restore/restore-run.ts';
-import { firstWholeOffset } from '../rules/saved-log.ts';
+import { firstWholeOffset, startAtPoint } from '../rules/saved-log.ts';
 import type { PlannedRestore } from '../rules/topic-restore-steps.ts';
 import { chooseOrigin, newestPoint, restoredConfigs } from '../rules/topic-restore/topic-origin.ts';
 import { type BrokerBucket, validObjects } from './saved-records.ts';
@@ -99,7 +99,7 @@ async function findOffsets(
       saved.files.length > 0 ? lastLost.get(partitionKey(saved)) : undefined,
     );
     const { endOffset, timeMs } = saved;
-    found[saved.index] = { savedStartOffset: inPoint.startOffset, startOffset, endOffset, timeMs };
+    found[saved.index] = { savedStartOffset: startAtPoint(inPoint), startOffset, endOffset, timeMs };
   };
   await processInParallel(partitions, () => listingsInFlight, find);
   return found;

@@ -156,11 +156,13 @@ export interface SavedPartition {
   isCut: boolean;
   /** Only for a tiered partition: its log knows a transactional producer. */
   hasTransactions: boolean;
+  /** Only if the start of a tiered log has moved between the cut and the save. */
+  startAtCut: number;
   unknownTags?: UnknownTag[];
 }
 
 export function savedPartition(fields: Partial<SavedPartition> = {}): SavedPartition {
-  return { topicId: zeroUuid, index: 0, timeMs: 0, isTiered: false, isLeftOut: false, startOffset: 0, filesOffset: 0, endOffset: 0, cleanedOffset: 0, epochs: [], files: [], lostMarkers: [], isCut: false, hasTransactions: false, ...fields };
+  return { topicId: zeroUuid, index: 0, timeMs: 0, isTiered: false, isLeftOut: false, startOffset: 0, filesOffset: 0, endOffset: 0, cleanedOffset: 0, epochs: [], files: [], lostMarkers: [], isCut: false, hasTransactions: false, startAtCut: -1, ...fields };
 }
 
 export function readSavedPartition(reader: Reader, version: number): SavedPartition {
@@ -186,6 +188,7 @@ export function readSavedPartition(reader: Reader, version: number): SavedPartit
   let lostMarkers: SavedPartitionLostMarker[] = [];
   let isCut: boolean = false;
   let hasTransactions: boolean = false;
+  let startAtCut: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -212,11 +215,17 @@ export function readSavedPartition(reader: Reader, version: number): SavedPartit
         reader.endTag(outer);
         continue;
       }
+      if (tag === 3) {
+        const outer = reader.beginTag(size);
+        startAtCut = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SavedPartition = { topicId, index: indexField, timeMs, isTiered, isLeftOut, startOffset, filesOffset, endOffset, cleanedOffset, epochs, files, lostMarkers, isCut, hasTransactions };
+  const value: SavedPartition = { topicId, index: indexField, timeMs, isTiered, isLeftOut, startOffset, filesOffset, endOffset, cleanedOffset, epochs, files, lostMarkers, isCut, hasTransactions, startAtCut };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -245,7 +254,8 @@ export function writeSavedPartition(writer: Writer, value: SavedPartition, versi
     const has0 = (value.lostMarkers.length > 0);
     const has1 = value.isCut !== false;
     const has2 = value.hasTransactions !== false;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has3 = value.startAtCut !== -1;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
@@ -268,6 +278,12 @@ export function writeSavedPartition(writer: Writer, value: SavedPartition, versi
       const tagged = writer.beginTag();
       tagged.bool(value.hasTransactions);
       writer.endTag(2, tagged);
+    }
+    if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
+      const tagged = writer.beginTag();
+      tagged.int64(value.startAtCut);
+      writer.endTag(3, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

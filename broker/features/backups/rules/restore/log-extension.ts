@@ -16,6 +16,7 @@ import { type ValidOffsets, validOffsets } from '../../../bucket/rules/valid-off
 import type { SavedLog } from '../../../bucket/rules/points/saved-log-format.ts';
 import { PointFileList } from '../../../bucket/rules/points/file-list.ts';
 import { edgesOf } from '../../../bucket/rules/points/file-ranges.ts';
+import { startAtPoint } from '../saved-log.ts';
 import type { JoinedObject } from './joined-objects.ts';
 import { epochsFrom, type RebuiltLog } from '../../../bucket/rules/history/rebuilt-log.ts';
 
@@ -119,14 +120,14 @@ export function coverageOf(
   );
   // A run is a range that objects cover without a gap. So the gaps lie before each run, and between the last run and the point files.
   const missing = [...runs, { from: filesOffset }]
-    .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? inPoint.startOffset, end: from }))
+    .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? startAtPoint(inPoint), end: from }))
     .filter(({ from, end }) => from < end);
   const endsLog = (object: RemoteObject): boolean =>
     object.endOffset === saved.endOffset &&
     validOffsets(object, saved.epochs as EpochStart[], startOffset)?.end === saved.endOffset;
   const start = runs[0]?.from ?? filesOffset;
   return {
-    saved: { ...saved, startOffset: start, epochs: epochsFrom(start, saved.epochs) },
+    saved: { ...saved, startAtCut: -1, startOffset: start, epochs: epochsFrom(start, saved.epochs) },
     lastObject: saved.files.length === 0 ? objects.find(endsLog) : undefined,
     missing,
   };
