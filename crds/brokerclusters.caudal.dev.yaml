@@ -1678,7 +1678,7 @@ spec:
                     reachesUpTo:
                       type: string
                       format: date-time
-                      description: The restore has recovered the records and offsets that were committed before this time.
+                      description: The restore has recovered the records and offsets that were committed more than a second before this time.
                     olderPartitions:
                       type: integer
                       format: int32

@@ -12,7 +12,7 @@ import { ApiError, KafkaClientError } from '../errors.ts';
 
 export interface TakenPoint {
   readonly number: number;
-  /** The point has the records that were committed before this time, except in failed partitions. */
+  /** The time of the point. It has the records that were committed before the request, except in failed partitions. */
   readonly timeMs: number;
   readonly failedPartitions: number;
 }

@@ -25,7 +25,7 @@ export interface BucketProblem {
 }
 
 export interface RestorePointStatus {
-  /** Wall-clock time in milliseconds. The point has all records that were committed before it, except in failed partitions. */
+  /** Wall-clock time in milliseconds. The point has all records that were committed a second before it, except in failed partitions. */
   readonly time: number;
   readonly failedPartitions: number;
   /** Only for the newest point: the time back to which restores reach. Missing if an older release has written that point. */

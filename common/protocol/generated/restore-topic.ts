@@ -177,7 +177,7 @@ export interface RestoreTopicResponse {
   wasFolding: boolean;
   /** By index. */
   partitions: RestoreTopicResponsePartition[];
-  /** The point is one cut, and no newer objects extend a partition with transactions. */
+  /** The point is one cut, and newer objects add no transaction. */
   isCut: boolean;
   isRetentionPaused: boolean;
   unknownTags?: UnknownTag[];

@@ -246,7 +246,8 @@ export const restoreStatus: Field<RestoreStatus> = fields<RestoreStatus>(
       text({ description: 'The cluster that wrote the point, as NAMESPACE/NAME if it was a BrokerCluster.' }),
     ),
     reachesUpTo: time({
-      description: 'The restore has recovered the records and offsets that were committed before this time.',
+      description:
+        'The restore has recovered the records and offsets that were committed more than a second before this time.',
     }),
     olderPartitions: int32({
       description: 'The number of partitions that the point could not save. Their data ends earlier.',

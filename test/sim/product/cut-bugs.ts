@@ -17,7 +17,7 @@ export const cutBugs: readonly PlantedBug[] = [
   {
     name: 'newer objects extend a topic with transactions',
     file: 'broker/features/backups/restore/restore-plan.ts',
-    find: 'transactional.has(topicId)',
+    find: 'isCut && isOwn(saved, image)',
     replace: 'false',
     expects: torn,
     words: ['tiered', ...words],
@@ -33,9 +33,26 @@ export const cutBugs: readonly PlantedBug[] = [
   {
     name: 'a point has a time from before its cut',
     file: 'broker/features/backups/points/point-cut.ts',
-    find: 'const timeMs = nextTime();',
-    replace: 'const timeMs = nextTime() - 1_500;',
+    find: 'timeMs: nextTime(),',
+    replace: 'timeMs: nextTime() - 200,',
     expects: /a restore has offset \d+ of \S+, from after its point/,
     words,
+  },
+  {
+    name: 'a point has a time from long after its cut',
+    file: 'broker/features/backups/points/point-cut.ts',
+    find: 'return { timeMs: nextTime(), ofGroups, image };',
+    replace:
+      'while (ports.clock.monotonic() < beganAt + 1_500) await this.#context.catchUp(); return { timeMs: nextTime(), ofGroups, image };',
+    expects: /a restore loses offset \d+ of \S+, and no command has named that/,
+    words: ['restore the newest point'],
+  },
+  {
+    name: 'a restored topic has a commit whose markers a cut has not waited for',
+    file: 'broker/host/transactions/txn-shard.ts',
+    find: 'this.committing.add(record.transactionalId);',
+    replace: '',
+    expects: torn,
+    words: ['transactions', 'restore a topic'],
   },
 ];

@@ -168,10 +168,7 @@ export class PartitionSaver {
     };
     const epochs = this.#epochsFrom(startOffset).starts.filter((start) => start.startOffset <= endOffset);
     const isCut = cut !== undefined && endOffset <= Math.max(cut.endOffset, startOffset);
-    const hasTransactions =
-      isTiered &&
-      log.producers.entries().some((one) => one.coordinatorEpoch >= 0 || one.currentTxnFirstOffset >= 0);
-    const flags = { isTiered, isLeftOut, isCut, hasTransactions };
+    const flags = { isTiered, isLeftOut, isCut };
     // Only a restore fills `lostMarkers`, with the transaction markers that come after the restored records.
     return { topicId, index, timeMs: 0, ...flags, ...offsets, epochs, files, lostMarkers: [] };
   }

@@ -7,6 +7,7 @@
 // If all shards have had none, no commit marker was written between two notes. `cut-notes.ts` is the side of the brokers.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
+import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import {
   type SavePartitionsRequest,
   savePartitionsRequest,
@@ -52,7 +53,7 @@ export class CutError extends Error {
   isLasting = false;
 }
 
-/** No record of a point is committed later than this after its time. */
+/** A point has each record that was committed this long before its time. */
 const notesMsMax = 1_000;
 const notesPerRequest = 2_000;
 
@@ -114,14 +115,14 @@ export class PointCut {
   async #holdAndNote(coordinators: readonly BrokerId[]): Promise<TakenCut> {
     const { metadata, ports, nextTime } = this.#context;
     await this.#askAll(coordinators, 'hold');
-    const timeMs = nextTime();
     const beganAt = ports.clock.monotonic();
     const ofGroups = wantedPartitions(metadata.image()).filter(isOfGroups);
     await this.#note(ofGroups);
     const image = withoutTopicRestores(metadata.image());
     for (const step of stepsAfterGroups(wantedPartitions(image))) await this.#note(step);
     if (ports.clock.monotonic() - beganAt > notesMsMax) throw new CutError('the leaders answer too slowly');
-    return { timeMs, ofGroups, image };
+    // The time follows all notes, so that a restore to a time brings no later record.
+    return { timeMs: nextTime(), ofGroups, image };
   }
 
   async #note(partitions: readonly WantedPartition[]): Promise<void> {
@@ -144,9 +145,14 @@ export class PointCut {
     const answer = await this.#context.ask(broker, savePartitionsRequest({ ...this.#name, ...step }));
     if (answer === undefined) throw new CutError(`broker ${broker} does not answer`);
     if (answer.isStepDone) return answer;
+    const lacksBucket = answer.errorCode === errorCode.INVALID_REQUEST;
+    if (answer.errorCode !== errorCode.NONE && !lacksBucket)
+      throw new CutError(`broker ${broker} answers ${errorName(answer.errorCode)}`);
     if (step.cutStep === 'hold')
       throw new CutError(`broker ${broker} is loading its transactions, or cannot write their markers`);
-    const error = new CutError(`broker ${broker} runs release 0.5.0 or an older one, or has no bucket`);
+    const error = new CutError(
+      `broker ${broker} ${lacksBucket ? 'has no bucket' : 'runs release 0.5.0 or an older one'}`,
+    );
     error.isLasting = true;
     throw error;
   }

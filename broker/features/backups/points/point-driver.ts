@@ -253,7 +253,7 @@ export class PointDriver {
     ports.logger[failedPartitions === 0 ? 'info' : 'warn']('a restore point is written', fields);
     // Ownership is checked again before deletions, because a restore that has begun meanwhile needs the older point files.
     ownership.judge(await store.list(id));
-    if (ownership.problem === undefined) await this.#deleteOthers(all, point, previous, requireActive);
+    if (ownership.problem === undefined) await this.#deleteOthers(all, point, previous, context);
     return 'written';
   }
 
@@ -332,13 +332,13 @@ export class PointDriver {
     all: readonly ListedPoint[],
     newest: RestorePoint,
     previous: PreviousPoint,
-    requireActive: () => void,
+    checks: Pick<SurveyContext, 'requireActive' | 'catchUp'>,
   ): Promise<void> {
     const { store, ports, metadata } = this.#options;
     let points = await dropOutdatedVersions(store, all, pointsInUse(all, metadata.image()));
     let pruning = await this.#planPruning(points, newest, previous.destroyed);
     if (pruning.erasures.length > 0) {
-      points = await eraseTopics({ store, logger: ports.logger, requireActive }, points, pruning.erasures);
+      points = await eraseTopics({ ...checks, store, logger: ports.logger }, points, pruning.erasures);
       pruning = await this.#planPruning(points, newest, previous.destroyed);
     }
     this.#unreadKeys = pruning.unreadKeys;

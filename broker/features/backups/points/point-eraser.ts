@@ -32,15 +32,25 @@ export async function dropOutdatedVersions(
   return points.filter((listed) => !outdated.includes(listed));
 }
 
+interface EraserContext {
+  readonly store: PointStore;
+  readonly logger: Logger;
+  readonly requireActive: () => void;
+  /** Commits a record. Unlike `requireActive`, it also fails on a controller that has not learnt of its successor yet. */
+  readonly catchUp: () => Promise<void>;
+}
+
 /** Resolves to undefined if a late put may damage each of the other keys. The next round then tries again. */
 async function writeNextVersion(
-  store: PointStore,
+  { store, catchUp }: EraserContext,
   listed: ListedPoint,
   point: RestorePoint,
 ): Promise<ListedPoint | undefined> {
   for (const version of nextVersionsOf(listed)) {
     const written = await store.write(listed.id, point, version);
     if (!written.mayBeReplaced) return written;
+    // A put without an answer takes long. A successor may have written the same key meanwhile, and deleted the former one.
+    await catchUp();
     await store.delete(written.key);
   }
   return undefined;
@@ -48,17 +58,18 @@ async function writeNextVersion(
 
 /** Resolves to `points` with the new versions. Only one point is in memory at a time. */
 export async function eraseTopics(
-  { store, logger, requireActive }: { store: PointStore; logger: Logger; requireActive: () => void },
+  context: EraserContext,
   points: readonly ListedPoint[],
   erasures: readonly PointErasure[],
 ): Promise<ListedPoint[]> {
+  const { store, logger, requireActive } = context;
   const result = [...points];
   for (const { listed, topicIds } of erasures) {
     // A topic restore reads another version, whose key must not be written.
     if (points.some((other) => other.id === listed.id && other !== listed)) continue;
     const point = await store.read(listed);
     requireActive();
-    const written = point && (await writeNextVersion(store, listed, withoutTopics(point, topicIds)));
+    const written = point && (await writeNextVersion(context, listed, withoutTopics(point, topicIds)));
     if (written === undefined) continue;
     await store.delete(listed.key);
     result[points.indexOf(listed)] = written;

@@ -1,12 +1,15 @@
 // Compares a tiered partition of a restore point with the objects that the bucket has now. This file lists and verifies the objects.
 // `../rules/restore/log-extension.ts` decides which of them continue the log, and has an example.
 
+import { processInParallel } from '../../../../common/flow/parallel-work.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { InvalidationStore } from '../../bucket/invalid/invalidation-store.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import type { Invalidation } from '../../bucket/rules/invalidation.ts';
 import { decodeTrailer, type ObjectTrailer } from '../../bucket/rules/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../bucket/rules/object-key.ts';
 import { markersAfter } from '../../bucket/rules/open-transactions.ts';
+import { validOffsets } from '../../bucket/rules/valid-offsets.ts';
 import {
   coverageOf,
   extendedTo,
@@ -26,7 +29,11 @@ import { importCandidate, type RebuiltLog, rebuiltLog } from '../../bucket/rules
 interface ObjectSearch {
   readonly knownInvalidations?: readonly Invalidation[];
   readonly endsAtPoint?: boolean;
+  /** The log ends at the point if the newer objects would add a transaction. */
+  readonly addsNoTransaction?: boolean;
 }
+
+const trailersInFlight = 8;
 
 /** Yields the objects that may extend the log, newest first. Each comes with a listing in which it has its own entry. */
 async function* candidates(
@@ -111,6 +118,30 @@ async function extended(
   }
 }
 
+/**
+ * True if the objects that extend `inPoint` to `saved` may bring a part of a transaction. It reads their trailers until one says so.
+ * The records of a damaged object cannot be read, so it brings none.
+ */
+export async function addsTransactions(
+  run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
+  store: PointStore,
+  inPoint: SavedLog,
+  saved: SavedLog,
+): Promise<boolean> {
+  const from = inPoint.endOffset;
+  if (saved.endOffset <= from) return false;
+  // The point files of a tiered log begin at a transaction that was open at the cut.
+  let isFound = inPoint.files.length > 0;
+  const prefix = partitionPrefix(store.clusterId, inPoint.topicId, inPoint.index);
+  const check = async (object: RemoteObject): Promise<void> => {
+    if (isFound || validOffsets(object, saved.epochs as EpochStart[], from) === undefined) return;
+    if ((await trailerOf(run, store, object))?.hasTransactions === true) isFound = true;
+  };
+  for (const entry of (await listObjects(run, prefix, { from, edges: [] })).objects)
+    if (!isFound) await processInParallel(await objectsOf(run, prefix, entry), () => trailersInFlight, check);
+  return isFound;
+}
+
 /** Adds the markers that the log lacks if it ends with an object. Point files reach up to the high watermark, and so have these markers. */
 export async function withLostMarkers(
   run: Pick<RestoreRun, 'ports'>,
@@ -131,7 +162,7 @@ export async function withNewestObjects(
   run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
   store: PointStore,
   inPoint: SavedLog,
-  { knownInvalidations, endsAtPoint = false }: ObjectSearch = {},
+  { knownInvalidations, endsAtPoint = false, addsNoTransaction = false }: ObjectSearch = {},
 ): Promise<FoundPartition> {
   const prefix = partitionPrefix(store.clusterId, inPoint.topicId, inPoint.index);
   const { calls, ports } = run;
@@ -151,7 +182,12 @@ export async function withNewestObjects(
     invalidations = await listNotes();
     if (!edgesOf(invalidations).every((offset) => edges.includes(offset))) continue;
     const all = { objects, invalidations };
-    const found = endsAtPoint ? coverageOf(inPoint, inPoint, all) : await extended(run, store, inPoint, all);
+    const found = endsAtPoint ? undefined : await extended(run, store, inPoint, all);
+    if (
+      found === undefined ||
+      (addsNoTransaction && (await addsTransactions(run, store, inPoint, found.saved)))
+    )
+      return { ...coverageOf(inPoint, inPoint, all), highestEpoch };
     return { ...found, highestEpoch };
   }
 }

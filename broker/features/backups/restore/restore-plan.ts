@@ -12,18 +12,18 @@ import type { ConfigCache } from '../../../core/config/config-cache.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
 import type { ListedInvalidation } from '../../bucket/rules/invalidation.ts';
-import { imageOf, partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
+import { imageOf, isOneCut, partitionKey, type RestorePoint } from '../../bucket/rules/point-format.ts';
 import type { FoundPartition } from '../rules/restore/log-extension.ts';
 import {
   type ChosenPoint,
   draftOf,
   emptied,
   hasRivalPlan,
+  isOwn,
   type MissingRecords,
   nameIn,
   type PlanDraft,
   type RestorePlan,
-  transactionalTopics,
 } from '../rules/restore/plan-draft.ts';
 import { hasObjects, startAtPoint } from '../rules/saved-log.ts';
 import { withLostMarkers, withNewestObjects } from './newest-objects.ts';
@@ -61,10 +61,12 @@ async function findRecords(
     image,
     invalidations,
     endsAtPoint,
+    isCut,
   }: {
     readonly image: MetadataImage;
     readonly invalidations: readonly ListedInvalidation[];
-    readonly endsAtPoint: (saved: SavedLog) => boolean;
+    readonly endsAtPoint: boolean;
+    readonly isCut: boolean;
   },
 ): Promise<Map<string, FoundPartition>> {
   run.meter.beginStep(() => 'checking the copies');
@@ -80,7 +82,9 @@ async function findRecords(
         saved.isTiered || hasObjects(saved)
           ? await withNewestObjects(run, store, saved, {
               knownInvalidations: invalidationsByPartition.get(partitionKey(saved)) ?? [],
-              endsAtPoint: endsAtPoint(saved),
+              endsAtPoint,
+              // Other partitions, and the offsets, would lack their parts. A mirror gets the rest from its source.
+              addsNoTransaction: isCut && isOwn(saved, image),
             })
           : { saved, highestEpoch: -1, missing: [] };
       // A log that newer objects extend needs no point file.
@@ -143,12 +147,11 @@ export async function draftPlan(
   const image = imageOf(origin.metadata);
   const knownInvalidations = await run.invalidationsOf(chosen.clusterId).list();
   const missing = await missingSinceEarlierRestore(store, chosen, origin, image);
-  // Newer objects could bring a part of a transaction, and its output without its offsets.
-  const transactional = transactionalTopics(origin, image);
   const found = await findRecords(run, store, origin.partitions, {
     image,
     invalidations: knownInvalidations,
-    endsAtPoint: ({ topicId }) => chosen.askedMs !== undefined || transactional.has(topicId),
+    endsAtPoint: chosen.askedMs !== undefined,
+    isCut: isOneCut(origin),
   });
   const { clock, random } = run.ports;
   const context = { image, configs, nowMs: clock.wall(), claim: random.uint32() };

@@ -10,7 +10,7 @@ import { targetReplicas } from '../../../core/metadata/partition-image.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
 import { imageOf, partitionKey } from '../../bucket/rules/point-format.ts';
-import { withNewestObjects } from '../restore/newest-objects.ts';
+import { addsTransactions, withNewestObjects } from '../restore/newest-objects.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import { firstWholeOffset, startAtPoint } from '../rules/saved-log.ts';
 import type { PlannedRestore } from '../rules/topic-restore-steps.ts';
@@ -64,10 +64,7 @@ export async function planTopicRestore(
     replicationFactor: Math.max(...origin.partitions.map((one) => targetReplicas(one).length)),
     wasFolding: writableCount(origin) < listedCount(origin),
   };
-  const partitions = await findOffsets(bucket, saved, continues);
-  const mayBeTorn = saved.some(
-    (one) => one.hasTransactions && partitions[one.index]!.endOffset > one.endOffset,
-  );
+  const { partitions, mayBeTorn } = await findOffsets(bucket, saved, continues);
   return { plan: { ...plan, isCut: listed.isCut === true && !mayBeTorn }, configs, partitions };
 }
 
@@ -81,18 +78,20 @@ export async function continued(bucket: BrokerBucket, inPoint: SavedLog): Promis
 /**
  * Finds the offsets to restore for each partition. `startOffset` is the offset from which the bucket still has all
  * records, so the offsets from `savedStartOffset` up to it are missing. With `continues`, newer objects extend the
- * partitions.
+ * partitions, and `mayBeTorn` tells if they add transactions.
  */
 async function findOffsets(
   bucket: BrokerBucket,
   partitions: readonly SavedLog[],
   continues: boolean,
-): Promise<RestoredOffsets[]> {
+): Promise<{ partitions: RestoredOffsets[]; mayBeTorn: boolean }> {
   const { store } = bucket;
   const { lastLost } = await checkPointFiles(store, partitions, partitions[0]?.topicId);
   const found: RestoredOffsets[] = [];
+  let mayBeTorn = false;
   const find = async (inPoint: SavedLog): Promise<void> => {
     const saved = continues ? await continued(bucket, inPoint) : inPoint;
+    if (!mayBeTorn && (await addsTransactions(bucket, store, inPoint, saved))) mayBeTorn = true;
     const startOffset = firstWholeOffset(
       saved,
       await validObjects(bucket, saved),
@@ -102,5 +101,5 @@ async function findOffsets(
     found[saved.index] = { savedStartOffset: startAtPoint(inPoint), startOffset, endOffset, timeMs };
   };
   await processInParallel(partitions, () => listingsInFlight, find);
-  return found;
+  return { partitions: found, mayBeTorn };
 }

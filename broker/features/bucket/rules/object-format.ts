@@ -9,6 +9,7 @@
 //
 // The list of aborted transactions ends with the transactions that are open at the end of the object. Such an entry begins at
 // `endOffset`, so it covers no record, and older releases ignore it. Its last field is the producer epoch.
+// An object with transactional batches has one more entry, whose fields are all -1. Older releases find no record for that either.
 //
 // A block is a sequence of whole batches, and the smallest unit that a reader downloads and verifies. The CRC of a
 // batch does not cover its base offset, length and leader epoch. So each block has a checksum of those fields, `heads`.
@@ -58,9 +59,17 @@ export interface ObjectTrailer {
   readonly aborted: readonly AbortedTxn[];
   /** The transactions whose markers come after the object (`open-transactions.ts`). Releases before 0.3.0 name none. */
   readonly open: readonly OpenTransaction[];
+  /** True if a batch is a part or a marker of a transaction. Releases before 0.6.0 never say so. */
+  readonly hasTransactions?: boolean;
 }
 
 const version = 1;
+const transactionsEntry: AbortedTxn = {
+  producerId: -1,
+  firstOffset: -1,
+  lastOffset: -1,
+  lastStableOffset: -1,
+};
 
 /** Adds the batch that begins at `at` to the checksum `heads`. */
 const withHead = (heads: number, bytes: Uint8Array, at: number, crc32c: Checksum): number =>
@@ -108,8 +117,10 @@ export function encodeTrailer(identity: Identity, trailer: ObjectTrailer, crc32c
     writer.uint32(heads);
   }
   writeEpochs(writer, trailer.epochs);
-  writer.int32(trailer.aborted.length + trailer.open.length);
-  for (const one of trailer.aborted) abortedTxnSchema.write(writer, one, 0);
+  const aborted =
+    trailer.hasTransactions === true ? [transactionsEntry, ...trailer.aborted] : trailer.aborted;
+  writer.int32(aborted.length + trailer.open.length);
+  for (const one of aborted) abortedTxnSchema.write(writer, one, 0);
   const afterRecords = { firstOffset: identity.endOffset, lastOffset: Number.MAX_SAFE_INTEGER };
   for (const { producerId, producerEpoch } of trailer.open)
     abortedTxnSchema.write(writer, { producerId, ...afterRecords, lastStableOffset: producerEpoch }, 0);
@@ -145,11 +156,13 @@ export function decodeTrailer(
     const epochs = readEpochs(reader);
     const entries = Array.from({ length: reader.arrayLength() }, () => abortedTxnSchema.read(reader, 0));
     if (reader.remaining > 0 || !fillsObject(blocks, object)) return undefined;
-    const aborted = entries.filter(({ firstOffset }) => firstOffset < object.endOffset);
+    const aborted = entries.filter(
+      ({ firstOffset, lastOffset }) => lastOffset >= 0 && firstOffset < object.endOffset,
+    );
     const open = entries
       .filter(({ firstOffset }) => firstOffset >= object.endOffset)
       .map(({ producerId, lastStableOffset }) => ({ producerId, producerEpoch: lastStableOffset }));
-    return { blocks, epochs, aborted, open };
+    return { blocks, epochs, aborted, open, hasTransactions: entries[0]?.lastOffset === -1 };
   } catch (error) {
     if (error instanceof ProtocolError) return undefined;
     throw error;

@@ -32,6 +32,12 @@ export function openAfter(
   return Array.from(epochs, ([producerId, producerEpoch]) => ({ producerId, producerEpoch }));
 }
 
+export function hasTransactionalBatch(bytes: Uint8Array): boolean {
+  for (let at = 0; at < bytes.length; at += batchBytes(bytes, at))
+    if (isTransactionalBatch(bytes, at)) return true;
+  return false;
+}
+
 /** The markers that follow the object which ends at `endOffset`. */
 export const markersAfter = ({ open, aborted }: ObjectTrailer, endOffset: number): LostMarker[] =>
   open.map((one) => ({

@@ -27,7 +27,7 @@ type Checksum = (bytes: Uint8Array, start: number, end: number) => number;
 
 export interface RestorePoint {
   /**
-   * The point has all records that were committed before this time. A partition that could not be saved has an earlier
+   * The point has all records that were committed a second before this time. A partition that could not be saved has an earlier
    * `timeMs` of its own.
    */
   readonly timeMs: number;

@@ -65,6 +65,7 @@ test('each changed bit of a block or a trailer is detected, and so is a trailer 
     epochs: history([1, 0]),
     aborted,
     open: [{ producerId: 7, producerEpoch: 3 }],
+    hasTransactions: true,
   };
   const bytes = encodeTrailer(object, trailer, crc32c);
   assert.deepEqual(decodeTrailer(bytes, object, crc32c), trailer);

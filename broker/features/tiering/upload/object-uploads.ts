@@ -9,7 +9,7 @@ import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { decodeTrailer, encodeTrailer, type OpenTransaction } from '../../bucket/rules/object-format.ts';
 import { objectKey, type RemoteObject } from '../../bucket/rules/object-key.ts';
-import { openAfter } from '../../bucket/rules/open-transactions.ts';
+import { hasTransactionalBatch, openAfter } from '../../bucket/rules/open-transactions.ts';
 import { BudgetQueue } from '../../../budget/budget-queue.ts';
 import { type BucketLimits, bucketLimitsWithin } from '../../../limits.ts';
 import type { LogStore } from '../../../log/log-store.ts';
@@ -173,7 +173,8 @@ export class ObjectUploads {
     // A removed segment has lost its aborted transactions.
     if (log.closed || log.localStartOffset > from) return undefined;
     const open = openAfter(await this.#openAtStart(order), draft.parts);
-    const trailer = encodeTrailer(identity, { blocks, epochs, aborted, open }, ports.crc32c);
+    const hasTransactions = draft.parts.some(hasTransactionalBatch);
+    const trailer = encodeTrailer(identity, { blocks, epochs, aborted, open, hasTransactions }, ports.crc32c);
     const facts = draft.factsWith(trailer);
     let uploadTime = -1;
     return calls.retry(attempts, async () => {

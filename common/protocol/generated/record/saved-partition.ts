@@ -135,7 +135,7 @@ export function writeSavedPartitionLostMarker(writer: Writer, value: SavedPartit
 export interface SavedPartition {
   topicId: Uuid;
   index: number;
-  /** It has the records that were committed before; older than the point if it has failed; 0: it was never saved. */
+  /** It has the records that were committed a second before; older than the point if it has failed; 0: it was never saved. */
   timeMs: number;
   /** Objects may continue it. */
   isTiered: boolean;
@@ -154,15 +154,13 @@ export interface SavedPartition {
   lostMarkers: SavedPartitionLostMarker[];
   /** It ends at the cut of its time. */
   isCut: boolean;
-  /** Only for a tiered partition: its log knows a transactional producer. */
-  hasTransactions: boolean;
   /** Only if the start of a tiered log has moved between the cut and the save. */
   startAtCut: number;
   unknownTags?: UnknownTag[];
 }
 
 export function savedPartition(fields: Partial<SavedPartition> = {}): SavedPartition {
-  return { topicId: zeroUuid, index: 0, timeMs: 0, isTiered: false, isLeftOut: false, startOffset: 0, filesOffset: 0, endOffset: 0, cleanedOffset: 0, epochs: [], files: [], lostMarkers: [], isCut: false, hasTransactions: false, startAtCut: -1, ...fields };
+  return { topicId: zeroUuid, index: 0, timeMs: 0, isTiered: false, isLeftOut: false, startOffset: 0, filesOffset: 0, endOffset: 0, cleanedOffset: 0, epochs: [], files: [], lostMarkers: [], isCut: false, startAtCut: -1, ...fields };
 }
 
 export function readSavedPartition(reader: Reader, version: number): SavedPartition {
@@ -187,7 +185,6 @@ export function readSavedPartition(reader: Reader, version: number): SavedPartit
   }
   let lostMarkers: SavedPartitionLostMarker[] = [];
   let isCut: boolean = false;
-  let hasTransactions: boolean = false;
   let startAtCut: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -209,12 +206,6 @@ export function readSavedPartition(reader: Reader, version: number): SavedPartit
         reader.endTag(outer);
         continue;
       }
-      if (tag === 2) {
-        const outer = reader.beginTag(size);
-        hasTransactions = reader.bool();
-        reader.endTag(outer);
-        continue;
-      }
       if (tag === 3) {
         const outer = reader.beginTag(size);
         startAtCut = reader.int64();
@@ -225,7 +216,7 @@ export function readSavedPartition(reader: Reader, version: number): SavedPartit
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SavedPartition = { topicId, index: indexField, timeMs, isTiered, isLeftOut, startOffset, filesOffset, endOffset, cleanedOffset, epochs, files, lostMarkers, isCut, hasTransactions, startAtCut };
+  const value: SavedPartition = { topicId, index: indexField, timeMs, isTiered, isLeftOut, startOffset, filesOffset, endOffset, cleanedOffset, epochs, files, lostMarkers, isCut, startAtCut };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -253,9 +244,8 @@ export function writeSavedPartition(writer: Writer, value: SavedPartition, versi
   {
     const has0 = (value.lostMarkers.length > 0);
     const has1 = value.isCut !== false;
-    const has2 = value.hasTransactions !== false;
     const has3 = value.startAtCut !== -1;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
@@ -272,12 +262,6 @@ export function writeSavedPartition(writer: Writer, value: SavedPartition, versi
       const tagged = writer.beginTag();
       tagged.bool(value.isCut);
       writer.endTag(1, tagged);
-    }
-    if (has2) {
-      unknown = writer.unknownTags(value.unknownTags, unknown, 2);
-      const tagged = writer.beginTag();
-      tagged.bool(value.hasTransactions);
-      writer.endTag(2, tagged);
     }
     if (has3) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 3);

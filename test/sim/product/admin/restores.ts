@@ -3,6 +3,7 @@ import { restoreStateOf } from '../../../../broker/core/metadata/feature-records
 import { takeRestorePoint } from '../../../../client/admin/restore-points.ts';
 import { type LogFields, type Logger, silentLogger } from '../../../../common/port/logger.ts';
 import type { SimServer } from '../../world/sim-server.ts';
+import { cutMsMax } from '../model/ledger.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
 import { RestoredCut } from '../model/restored-cut.ts';
 import { lateRequestMs, type PointOfCluster } from '../model/watched-bucket.ts';
@@ -17,7 +18,7 @@ const setting = 'caudal.remote.restore=';
 const usablePoints = ({ bucket, ledger, preparedAtMs, requestedPoint }: Fixture): PointOfCluster[] =>
   bucket.points.filter(
     ({ timeMs, number }) =>
-      ledger.trueTimeOf(timeMs) > preparedAtMs ||
+      ledger.trueTimeOf(timeMs) - cutMsMax > preparedAtMs ||
       (requestedPoint.atMs >= preparedAtMs && number >= requestedPoint.number),
   );
 
@@ -106,7 +107,7 @@ export async function untilAllLead(fixture: Fixture): Promise<void> {
 }
 
 /** Objects of the later commits may reach the bucket too. */
-async function takePointAmidCommits(desk: Desk): Promise<void> {
+export async function takePointAmidCommits(desk: Desk): Promise<void> {
   const { world, prng } = desk.fixture;
   await desk.whileCommitting(async () => {
     await world.sleep(300);

@@ -7,10 +7,11 @@ import { type RestoredTopic, restoreTopic } from '../../../../client/admin/topic
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
+import { RestoredCut } from '../model/restored-cut.ts';
 import { isSameRecord, isShown } from '../model/written-records.ts';
 import { attempted, insist, type Fixture } from '../fixture.ts';
 import { type Action, type Desk, withChangedHistory } from './desk.ts';
-import { untilPointExists } from './restores.ts';
+import { takePointAmidCommits, untilPointExists } from './restores.ts';
 import { deleteTopic, tidyUp } from './topic-lives.ts';
 
 /** Each restored record was committed at its offset, and an aborted one stays invisible. */
@@ -68,6 +69,11 @@ async function restore({ fixture, cluster }: Desk, topic: string, name: string):
   }
   if (restored === undefined) return;
   checkRestored(fixture, restored);
+  if (restored.isCut)
+    fixture.count(
+      'transaction before the restore of a topic',
+      new RestoredCut(fixture.ledger).checkTopic(restored),
+    );
   fixture.count('restore of a topic');
 }
 
@@ -76,6 +82,7 @@ export const restoreOneTopic: Action = (desk) =>
     const { fixture } = desk;
     const topic = fixture.prng.pick(fixture.topicNames);
     await untilPointExists(desk);
+    if (fixture.setup.features.has('transactions')) await takePointAmidCommits(desk);
     if (fixture.prng.chance(0.5)) {
       await deleteTopic(desk, topic);
       await fixture.world.sleep(fixture.prng.below(4_000));

@@ -37,6 +37,9 @@ export const replicaOn = (
   { topicId, index }: PartitionHistory,
 ): Replica | undefined => serving?.replicas.storedTopic(topicId)?.replicas[index];
 
+/** The manual lets a cut begin this long before the time of its point. */
+export const cutMsMax = 1_000;
+
 export class Ledger implements HistoryWatcher {
   /** The administrator has deleted these topics for good, or a full disk may purge them. */
   readonly purgedTopics: Set<TopicId> = new Set();
@@ -89,9 +92,9 @@ export class Ledger implements HistoryWatcher {
     this.#world = world;
     this.#servers = servers;
     this.#bucket = bucket;
-    bucket.onPoint = ({ timeMs }) => {
+    bucket.onPoint = ({ timeMs, isCut }) => {
       checkSavedKeys(bucket, (topicId, index) => this.of(topicId, index));
-      this.#promise(timeMs);
+      this.#promise(timeMs, isCut === true);
     };
     bucket.onDeletion = (topicId, index, epoch, offset) =>
       this.#checkDeletion(this.of(topicId, index), epoch, offset);
@@ -171,7 +174,7 @@ export class Ledger implements HistoryWatcher {
 
   /** All disks are lost, and a node has said that it restores the point of this time. */
   onRestore(timeMs: number): void {
-    const pointAtMs = this.trueTimeOf(timeMs);
+    const pointAtMs = this.trueTimeOf(timeMs) - cutMsMax;
     this.#unnamedAtPoint = new Set(
       this.#namedAtMs.keys().filter((id) => this.#namedAtMs.get(id)! > pointAtMs),
     );
@@ -310,9 +313,9 @@ export class Ledger implements HistoryWatcher {
   }
 
   /** The plan of a restore has the time of its point, and promises the same. */
-  #promise(timeMs: number): void {
+  #promise(timeMs: number, isCut: boolean): void {
     if (this.#promises.has(timeMs)) return;
-    const trueMs = this.trueTimeOf(timeMs);
+    const trueMs = this.trueTimeOf(timeMs) - (isCut ? cutMsMax : 0);
     const promised = ({ records }: PartitionHistory): WrittenRecord[] => {
       const end = records.findIndex((record) => record !== undefined && record.committedAtMs! >= trueMs);
       return records.slice(0, end < 0 ? undefined : end);

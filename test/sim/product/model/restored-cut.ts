@@ -1,5 +1,7 @@
-/** Checks a cluster that was restored from a point which calls itself one cut: no transaction is there in part, and no later record. */
+/** Checks a cluster or a topic that was restored from a point which calls itself one cut: no transaction is there in part, and no later record. */
 import { isWritable } from '../../../../broker/core/metadata/feature-records/topic-mirror.ts';
+import type { RestoredTopic } from '../../../../client/admin/topic-restore.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
 import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { Ledger } from './ledger.ts';
@@ -11,11 +13,12 @@ interface PlacedRecord {
   readonly record: WrittenRecord;
 }
 
-/** The manual allows records from this long after the time of a point. */
-const laterMsMax = 1_000;
+type Fate = 'committed' | 'absent' | undefined;
+
+const placeOf = ({ history, record }: PlacedRecord): string => `offset ${record.offset} of ${history.name}`;
 
 /** What the restored log says of a record. Undefined if its topic is gone, or its start has passed the record. */
-function fateOf({ history, record }: PlacedRecord): 'committed' | 'absent' | undefined {
+function fateInLog({ history, record }: PlacedRecord): Fate {
   const log = history.newest?.leader.stored.log;
   if (log === undefined || record.offset < log.logStartOffset) return undefined;
   if (!isSameRecord(history.written.in(log, record.offset), record)) return 'absent';
@@ -34,7 +37,7 @@ export class RestoredCut {
   readonly #transactions: readonly PlacedRecord[][];
   readonly #untiered: readonly PlacedRecord[];
 
-  /** Create it when all disks are lost. An earlier loss may have torn a transaction, and a mirror ends it only with its source. */
+  /** Create it when all disks are lost, or when a topic is restored. An earlier loss may have torn a transaction, and a mirror ends it only with its source. */
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
     const placed = ledger.histories.flatMap((history) =>
@@ -57,8 +60,30 @@ export class RestoredCut {
 
   /** Call it when all partitions have a leader. Returns the number of compared transactions. */
   check(timeMs: number): number {
-    const placeOf = ({ history, record }: PlacedRecord): string =>
-      `offset ${record.offset} of ${history.name}`;
+    const uploaded = this.#transactions
+      .flat()
+      .find((one) => fateInLog(one) === 'absent' && this.#isServedByObject(one));
+    const count = this.#check(timeMs, fateInLog);
+    if (uploaded !== undefined)
+      throw new Violation(`a restore aborts ${placeOf(uploaded)}, but an object has it as committed`);
+    return count;
+  }
+
+  /** Returns the number of compared transactions. */
+  checkTopic({ sourceTopicId, topicId, partitions, timeMs }: RestoredTopic): number {
+    return this.#check(timeMs, ({ history, record }) => {
+      const restored = history.topicId === sourceTopicId ? partitions[history.index] : undefined;
+      if (restored === undefined || record.offset < restored.startOffset) return undefined;
+      if (record.offset >= restored.endOffset) return 'absent';
+      const { records } = this.#ledger.of(topicId as TopicId, history.index);
+      const copied = records[record.offset];
+      // Compaction may have replaced it before the point.
+      if (copied === undefined) return undefined;
+      return isSameRecord(copied, record) && isShown(copied, records) ? 'committed' : 'absent';
+    });
+  }
+
+  #check(timeMs: number, fateOf: (one: PlacedRecord) => Fate): number {
     for (const all of this.#transactions) {
       const committed = all.find((one) => fateOf(one) === 'committed');
       const absent = all.find((one) => fateOf(one) === 'absent');
@@ -66,17 +91,13 @@ export class RestoredCut {
         throw new Violation(
           `a restore has a part of a transaction: ${placeOf(committed)}, but not ${placeOf(absent)}`,
         );
-      const uploaded = all.find((one) => fateOf(one) === 'absent' && this.#isServedByObject(one));
-      if (uploaded !== undefined)
-        throw new Violation(`a restore aborts ${placeOf(uploaded)}, but an object has it as committed`);
     }
-    const { clocks } = this.#ledger;
-    const latestMs = this.#ledger.trueTimeOf(timeMs) + laterMsMax + clocks.spreadMs + 1;
+    const latestMs = this.#ledger.trueTimeOf(timeMs) + this.#ledger.clocks.spreadMs + 1;
     const later = this.#untiered.find(
       (one) => one.record.committedAtMs! > latestMs && fateOf(one) === 'committed',
     );
     if (later !== undefined) throw new Violation(`a restore has ${placeOf(later)}, from after its point`);
-    return this.#transactions.length;
+    return this.#transactions.filter((all) => all.some((one) => fateOf(one) !== undefined)).length;
   }
 
   /** A consumer gets the outcome that the object has, whatever marker follows in the log. */

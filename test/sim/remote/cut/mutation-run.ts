@@ -9,6 +9,7 @@ export function storyOf([word]: readonly string[]): (seed: number) => unknown {
   if (story === undefined) throw new ReferenceError(`no story is called ${word}`);
   return (seed) => {
     const fixture = new TieredFixture(seed);
+    stories.prepare(fixture);
     return fixture.cluster.world.run(async () => {
       await fixture.cluster.startAll();
       await story(fixture);

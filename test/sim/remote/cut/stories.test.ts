@@ -9,5 +9,16 @@ for (const [title, story] of [
   ['a nearly full disk frees deleted records, and the controller cuts again', stories.deletionOnFullDisk],
   ['deleted records leave the disk a minute after their point has failed', stories.deletionDuringFailedPoint],
   ['a restore names the tiered records that were deleted after the cut', stories.deletionOfTieredRecords],
+  ['newer objects add no first transaction to a restored cluster', stories.clusterAfterFirstTransaction],
+  [
+    'the restore of a deleted topic warns if newer objects add a transaction',
+    stories.topicAfterFirstTransaction,
+  ],
+  ['the controller repeats a cut after an error response, and names that error', stories.errorDuringCut],
+  ['a restore to a time within a cut has no record from after that time', stories.recordDuringCut],
+  [
+    'a former controller deletes no point that its successor has written again',
+    stories.replacedDuringErasure,
+  ],
 ] as const)
-  scenario(title, story);
+  scenario(title, story, stories.prepare);

@@ -1,11 +1,16 @@
 /** A restore point has the logs as they were at its cut, whatever happens to them before it is written. */
 import assert from 'node:assert/strict';
-import { errorName } from '../../../../common/protocol/error-codes.ts';
+import { type CutContext, PointCut } from '../../../../broker/features/backups/points/point-cut.ts';
+import { deleteTopics } from '../../../../client/admin/admin.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import { savePartitionsResponse } from '../../../../common/protocol/generated/save-partitions.ts';
 import { orders } from '../../scenario/scripted-cluster.ts';
+import { simProducer } from '../../transactions/sim-producer.ts';
 import { commit, committed, keysIn, loseAll, restore, served, takePoint } from '../restore-fixture.ts';
 import { tiered, type TieredFixture } from '../tiered-fixture.ts';
 import { briefRecordsOf, restoreOrders } from '../topic-restore-fixture.ts';
+import { dayMs, Days, forever, withWeek } from '../window-fixture.ts';
 import { beginPoint, isNewestCut, withAnswers } from './steps.ts';
 
 const oneReplica = { 'min.insync.replicas': '1', 'file.delete.delay.ms': '0' };
@@ -126,4 +131,114 @@ export async function deletionOfTieredRecords(fixture: TieredFixture): Promise<v
     /records of the restore point are no longer in the bucket/,
     named,
   );
+}
+
+/** The transaction has a record in `orders` and one in an untiered topic. Objects without transactions surround it. */
+async function firstTransactionAfterPoint(fixture: TieredFixture): Promise<void> {
+  const { cluster, admin } = fixture;
+  for (const name of [orders, 'clicks']) await cluster.create(name, [3], { ...tiered, ...oneReplica });
+  await cluster.create('payments', [2], oneReplica);
+  await fixture.write(1);
+  await takePoint(fixture);
+  await cluster.client.produce('clicks', ['later']);
+  await fixture.writeObjects(2, 3);
+  const producer = simProducer(admin.client, 'first');
+  const identity = await producer.init({ timeoutMs: 600_000 });
+  for (const topic of [orders, 'payments']) await producer.produce(identity, { topic, value: 'paid' });
+  await producer.end(identity, true);
+  await fixture.sleep(3_000);
+  await fixture.writeObjects(2, 3);
+}
+
+export async function clusterAfterFirstTransaction(fixture: TieredFixture): Promise<void> {
+  await firstTransactionAfterPoint(fixture);
+  loseAll(fixture);
+  await restore(fixture);
+  assert.deepEqual(await served(fixture, 'payments'), []);
+  assert.deepEqual(await served(fixture), ['value-0'], 'a restore has no part of a transaction');
+  assert.deepEqual(await served(fixture, 'clicks'), ['later'], 'objects without transactions extend a log');
+}
+
+export async function topicAfterFirstTransaction(fixture: TieredFixture): Promise<void> {
+  await firstTransactionAfterPoint(fixture);
+  await deleteTopics(fixture.admin.client, [orders, 'clicks']);
+  assert.equal((await restoreOrders(fixture)).isCut, false, 'the restore warns of newer transactions');
+  assert.equal((await restoreOrders(fixture, { topic: 'clicks' })).isCut, true);
+  assert.equal((await restoreOrders(fixture, { as: 'copy', point: 1 })).isCut, true);
+}
+
+export async function errorDuringCut(fixture: TieredFixture): Promise<void> {
+  await fixture.cluster.create(orders, [3], oneReplica);
+  const failed = savePartitionsResponse({ errorCode: errorCode.REQUEST_TIMED_OUT });
+  await withAnswers(
+    async (request, usual) => (request.cutStep === 'note' && request.round < 2 ? failed : usual(request)),
+    () => takePoint(fixture),
+  );
+  assert.ok(isNewestCut(fixture), 'the controller repeats a cut after an error');
+  const context: CutContext = {
+    ports: fixture.cluster.machine(1).ports,
+    metadata: fixture.cluster.broker(1).metadata,
+    ask: () => Promise.resolve(failed),
+    nextTime: () => 1,
+    catchUp: () => Promise.resolve(),
+  };
+  const cut = new PointCut(context, { pointId: '', round: 0 });
+  await assert.rejects(cut.take(), /broker 3 answers REQUEST_TIMED_OUT/);
+}
+
+export async function recordDuringCut(fixture: TieredFixture): Promise<void> {
+  const { cluster } = fixture;
+  await cluster.create(orders, [3], oneReplica);
+  await fixture.write(1);
+  await takePoint(fixture);
+  let askedMs = 0;
+  await withAnswers(
+    async (request, usual) => {
+      if (request.cutStep !== 'note') return usual(request);
+      await fixture.sleep(200);
+      askedMs = Math.floor(cluster.machine(3).clock.wall());
+      await fixture.sleep(200);
+      await fixture.write(1);
+      return usual(request);
+    },
+    () => takePoint(fixture),
+  );
+  loseAll(fixture);
+  await restore(fixture, [1, 2, 3], `caudal.remote.restore=latest@timestamp:${askedMs}`);
+  assert.deepEqual(await served(fixture), ['value-0'], 'a restore to a time has no later record');
+}
+
+/** A put of the controller gets no answer. Its process then stalls, and repeats the put after the failover. */
+export async function replacedDuringErasure(fixture: TieredFixture): Promise<void> {
+  const { cluster, admin, bucket } = fixture;
+  const days = new Days(fixture);
+  await days.create();
+  await cluster.create('secret', 1, forever);
+  await days.steps(2, dayMs);
+  await days.pass(dayMs);
+  await deleteTopics(admin.client, ['secret']);
+  await admin.set('broker', 'caudal.remote.deleted.topics.ms', 0);
+  const former = cluster.controller;
+  let rewritten: string | undefined;
+  const deleted: string[] = [];
+  bucket.onRequest = (operation, key) => {
+    if (operation === 'delete') deleted.push(key);
+    if (operation !== 'put' || !/\/points\/owner.*-0{9}1-/.test(key) || rewritten !== undefined) return;
+    rewritten = key;
+    cluster.world.timers.after(0, () => cluster.machine(former).pause());
+    throw new ObjectStoreError('unavailable', 'the put has timed out');
+  };
+  await admin.set('broker', 'caudal.remote.interval.ms', 10_000);
+  await cluster.until(() => rewritten !== undefined);
+  await cluster.until(() => bucket.objects.has(rewritten!));
+  await fixture.sleep(3_000);
+  cluster.machine(former).resume();
+  await fixture.sleep(20_000);
+  assert.ok(!deleted.includes(rewritten!), 'a former controller deletes no point of its successor');
+  await days.requireRestore(1);
+}
+
+export function prepare(fixture: TieredFixture): void {
+  withWeek(fixture);
+  fixture.bucket.ignoresChecksums = true;
 }

@@ -12,7 +12,7 @@ import type { MetadataImage } from '../../../../core/metadata/image.ts';
 import type { MetadataRecord } from '../../../../core/metadata/metadata-record.ts';
 import { storedTopic } from '../../../../core/metadata/topics.ts';
 import type { ListedInvalidation } from '../../../bucket/rules/invalidation.ts';
-import { isOneCut, partitionKey, type RestorePoint } from '../../../bucket/rules/point-format.ts';
+import { partitionKey, type RestorePoint } from '../../../bucket/rules/point-format.ts';
 import { type ListedPoint, ownerName, ownerOfPoint, pointId } from '../../../bucket/rules/point-key.ts';
 import {
   type PointWriter,
@@ -97,7 +97,7 @@ export const emptied = (saved: SavedLog): SavedLog => ({
   files: new PointFileList(),
 });
 
-const isOwn = ({ topicId, index }: SavedLog, { topics }: MetadataImage): boolean =>
+export const isOwn = ({ topicId, index }: SavedLog, { topics }: MetadataImage): boolean =>
   isWritable(storedTopic(topics, topicId)!, index);
 
 /**
@@ -108,14 +108,6 @@ const newEpochStart = (saved: SavedLog, image: MetadataImage): number =>
   saved.isCut && saved.isTiered && saved.files.length > 0 && isOwn(saved, image)
     ? saved.filesOffset
     : saved.endOffset;
-
-/** The topics that end at the cut in each restore of the cluster. A mirror gets the rest of its transactions from its source. */
-export function transactionalTopics(origin: RestorePoint, image: MetadataImage): Set<string> {
-  const found = isOneCut(origin)
-    ? origin.partitions.filter((one) => one.hasTransactions && isOwn(one, image))
-    : [];
-  return new Set(found.map(({ topicId }) => topicId));
-}
 
 export function draftOf(
   origin: RestorePoint,

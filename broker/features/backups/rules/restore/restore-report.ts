@@ -29,7 +29,7 @@ export interface RestoreReport extends Partial<TimeChoice> {
   readonly clusterId: string;
   /** The name of the cluster that wrote the restored point. */
   readonly writer: string;
-  /** The data has all records that were committed before this time, with the exceptions below. */
+  /** The data has all records that were committed a second before this time, with the exceptions below. */
   readonly reachesUpTo: string;
   /** False if the logs of the point do not end at one moment. A transaction may then be there in part, and later records too. */
   readonly isCut: boolean;
