@@ -13,19 +13,19 @@ export interface SavePartitionsRequestPartition {
   /** Its SavedPartition in the last point, whose copies may be used again. */
   previous: Uint8Array | null;
   /** The size of those copies, if they may keep records that compaction has removed; otherwise 0. */
-  historyBytes: number;
+  outdatedBytes: number;
   unknownTags?: UnknownTag[];
 }
 
 export function savePartitionsRequestPartition(fields: Partial<SavePartitionsRequestPartition> = {}): SavePartitionsRequestPartition {
-  return { topicId: zeroUuid, index: 0, previous: null, historyBytes: 0, ...fields };
+  return { topicId: zeroUuid, index: 0, previous: null, outdatedBytes: 0, ...fields };
 }
 
 export function readSavePartitionsRequestPartition(reader: Reader, _version: number): SavePartitionsRequestPartition {
   const topicId: Uuid = reader.uuid();
   const indexField: number = reader.int32();
   const previous: Uint8Array | null = reader.compactBlobOrNull();
-  let historyBytes: number = 0;
+  let outdatedBytes: number = 0;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -33,7 +33,7 @@ export function readSavePartitionsRequestPartition(reader: Reader, _version: num
       const size = reader.uvarint();
       if (tag === 0) {
         const outer = reader.beginTag(size);
-        historyBytes = reader.int64();
+        outdatedBytes = reader.int64();
         reader.endTag(outer);
         continue;
       }
@@ -41,7 +41,7 @@ export function readSavePartitionsRequestPartition(reader: Reader, _version: num
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: SavePartitionsRequestPartition = { topicId, index: indexField, previous, historyBytes };
+  const value: SavePartitionsRequestPartition = { topicId, index: indexField, previous, outdatedBytes };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -51,13 +51,13 @@ export function writeSavePartitionsRequestPartition(writer: Writer, value: SaveP
   writer.int32(value.index);
   writer.compactBlobOrNull(value.previous);
   {
-    const has0 = value.historyBytes !== 0;
+    const has0 = value.outdatedBytes !== 0;
     writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
       const tagged = writer.beginTag();
-      tagged.int64(value.historyBytes);
+      tagged.int64(value.outdatedBytes);
       writer.endTag(0, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);

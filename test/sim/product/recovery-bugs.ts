@@ -100,7 +100,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
     words: ['compacted', 'frequent points', 'erase a topic'],
   },
   {
-    name: 'a point leaves a gap between the history of a compacted log and its new records',
+    name: 'a point leaves a gap between the outdated files of a compacted log and its new records',
     file: 'broker/features/backups/points/partition-saver.ts',
     find: 'const range = { offset: endOffset,',
     replace: 'const range = { offset: this.#hasOutdatedFiles && bytes === 0 ? limitOffset - 1 : endOffset,',

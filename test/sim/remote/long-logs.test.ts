@@ -134,7 +134,7 @@ longScenario(
       ...managerOf(fixture).place,
       pointId: 'point',
       previous: undefined,
-      historyBytes: 0,
+      outdatedBytes: 0,
       isWanted: () => true,
     };
     // All records are in objects, so a save writes no point file.

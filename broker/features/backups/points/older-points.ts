@@ -1,4 +1,4 @@
-// The facts that the pruning needs about the points that it does not read at each round (`recentPoints`). The content of a key never changes, so the
+// The facts that the pruning needs about the points that it does not read each time (`recentPoints`). The content of a key never changes, so the
 // active controller downloads each one once, and again after an erasure. Only one of them is in memory at a time.
 
 import type { PointCatalog } from '../../bucket/points/point-catalog.ts';
@@ -50,7 +50,7 @@ export class OlderPoints {
     };
   }
 
-  /** The next round downloads this point again, and so finds out if it is damaged. */
+  /** The next pruning downloads this point again, and so finds out if it is damaged. */
   forget({ key }: ListedPoint): void {
     this.#writers.delete(key);
   }

@@ -37,7 +37,7 @@ import {
   fileWithDeletedRecords,
   smallFileBytes,
 } from '../rules/points/reusable-files.ts';
-import { isHistoryAffordable, outdatedByCompaction } from '../rules/points/compacted-history.ts';
+import { areOutdatedAffordable, outdatedByCompaction } from '../rules/points/outdated-files.ts';
 import { firstEndingAfter } from '../../bucket/rules/points/file-list.ts';
 import type { CutNote } from './cut-notes.ts';
 
@@ -55,7 +55,7 @@ export interface SaveOrder {
   readonly leader: PartitionLeader;
   readonly pointId: string;
   /** The size of the previous files, if they may keep records that compaction has removed. Otherwise 0. */
-  readonly historyBytes: number;
+  readonly outdatedBytes: number;
   /** The partition in the last point, whose point files may be reused. */
   readonly previous: SavedPartition | undefined;
   readonly note?: CutNote | undefined;
@@ -238,21 +238,21 @@ export class PartitionSaver {
     from: number,
     ends: Pick<CutNote, 'startOffset' | 'endOffset' | 'stableOffset'>,
   ): Promise<SavedPartitionFile[]> {
-    const { leader, previous, pointId, historyBytes } = this.#order;
+    const { leader, previous, pointId, outdatedBytes } = this.#order;
     const { log, expiredEnd } = leader.stored;
-    const keepsHistory = isCompacted(log.config) && isHistoryAffordable(historyBytes, log.size);
+    const keepsOutdated = isCompacted(log.config) && areOutdatedAffordable(outdatedBytes, log.size);
     const reusable = reusableFiles(previous, {
       from,
       highWatermark: ends.endOffset,
       cleanedOffset: log.cleanedOffset,
       expiredEnd,
-      keepsHistory,
+      keepsOutdated,
       pointId,
       epochBefore: (offset) => this.#epochBefore(offset),
     });
     const reusedEnd = reusable.at(-1)?.endOffset ?? Infinity;
     this.#hasOutdatedFiles = reusable.length > 0 && previous?.cleanedOffset !== log.cleanedOffset;
-    const outdated = keepsHistory ? undefined : fileWithDeletedRecords(reusable, ends.startOffset);
+    const outdated = keepsOutdated ? undefined : fileWithDeletedRecords(reusable, ends.startOffset);
     let files = outdated === undefined ? reusable : [];
     const earlier = outdated ? [outdated] : filesBeforeCompaction(previous, log.cleanedOffset);
     // The new first file must end where the old one did, however small it is. Only then do the others continue it.

@@ -44,7 +44,7 @@ import { PointSchedule } from '../rules/points/point-schedule.ts';
 import { pointsOfWindow } from '../rules/points/recovery-window.ts';
 import { claimBucket } from './give-back.ts';
 import { OlderPoints } from './older-points.ts';
-import { dropOutdatedVersions, eraseTopics } from './point-eraser.ts';
+import { dropOutdatedKeys, eraseTopics } from './point-eraser.ts';
 import { PointMeter } from './point-meter.ts';
 import { PointSurvey, type SurveyContext } from './point-survey.ts';
 import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
@@ -87,7 +87,7 @@ const timeWaitMs = 15_000;
 export class PointDriver {
   readonly #options: PointDriverOptions;
   readonly #schedule = new PointSchedule();
-  /** The keys of the points that the last round of deletions could not read. */
+  /** The keys of the points that the last pruning could not read. */
   #unreadKeys: ReadonlySet<string> = new Set();
   /** Undefined while this node is not the active controller. */
   #older: OlderPoints | undefined;
@@ -335,7 +335,7 @@ export class PointDriver {
     checks: Pick<SurveyContext, 'requireActive' | 'catchUp'>,
   ): Promise<void> {
     const { store, ports, metadata } = this.#options;
-    let points = await dropOutdatedVersions(store, all, pointsInUse(all, metadata.image()));
+    let points = await dropOutdatedKeys(store, all, pointsInUse(all, metadata.image()));
     let pruning = await this.#planPruning(points, newest, previous.destroyed);
     if (pruning.erasures.length > 0) {
       points = await eraseTopics({ ...checks, store, logger: ports.logger }, points, pruning.erasures);

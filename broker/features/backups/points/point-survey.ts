@@ -30,7 +30,7 @@ import { type SavedLog, encodeSaved, readSavedLog } from '../../bucket/rules/poi
 import { mapInSteps, type Steps } from '../../../../common/protocol/steps/steps.ts';
 import { PieceReader } from '../../bucket/rules/points/piece-reader.ts';
 import type { PointStore } from '../../bucket/points/point-store.ts';
-import { mayKeepHistory } from '../rules/points/compacted-history.ts';
+import { mayKeepOutdated } from '../rules/points/outdated-files.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { outlineOf, shownFilesMin, withoutPlaceholders } from '../rules/points/file-outline.ts';
 import { type CutContext, CutError, PointCut, type TakenCut } from './point-cut.ts';
@@ -214,7 +214,7 @@ export class PointSurvey {
       const { topicId, index } = one;
       const saved = this.#saved.get(partitionKey(one));
       if (saved === undefined || saved.files.length === 0)
-        return { topicId, index, previous: null, historyBytes: 0 };
+        return { topicId, index, previous: null, outdatedBytes: 0 };
       const more = saved.cleanedOffset !== 0 ? Math.min(left, saved.files.length) : 0;
       left -= more;
       // A leader uses its own leader epochs.
@@ -223,8 +223,8 @@ export class PointSurvey {
         epochs: [],
         files: outlineOf(saved.files, shownFilesMin + more),
       });
-      const historyBytes = mayKeepHistory(saved, this.#timeMs, lagMs) ? saved.files.bytes : 0;
-      return { topicId, index, previous: one.previous, historyBytes };
+      const outdatedBytes = mayKeepOutdated(saved, this.#timeMs, lagMs) ? saved.files.bytes : 0;
+      return { topicId, index, previous: one.previous, outdatedBytes };
     });
   }
 

@@ -122,7 +122,7 @@ export class SaveJobs {
 
   async #save(
     pointId: string,
-    { topicId, index, previous, historyBytes }: SavePartitionsRequestPartition,
+    { topicId, index, previous, outdatedBytes }: SavePartitionsRequestPartition,
     progress: SaveProgress,
   ): Promise<Uint8Array> {
     const jobs = this.#jobs;
@@ -137,7 +137,7 @@ export class SaveJobs {
       topic,
       leader,
       pointId,
-      historyBytes,
+      outdatedBytes,
       isWanted,
       note: notes.of(leader),
       previous: previous === null ? undefined : decodeSaved(previous),

@@ -239,14 +239,14 @@ export class PointStore {
     return isIntact === true;
   }
 
-  async write(id: string, point: RestorePoint, version = 0): Promise<WrittenPoint> {
+  async write(id: string, point: RestorePoint, padding = 0): Promise<WrittenPoint> {
     const { parts, ...sum } = await this.inSlices(writePoint(point, this.#options.crc32c));
     // No release could read it, and it would replace the points that can be read.
     if (sum.bytes > objectBytesMax)
       throw new ObjectStoreError('other', 'the restore point names too many copies; tier the largest topics');
     const failedPartitions = failedPartitionsOf(point).length;
     const facts = { id, timeMs: point.timeMs, failedPartitions, isCut: isOneCut(point) };
-    const key = pointKey(this.clusterId, facts, version);
+    const key = pointKey(this.clusterId, facts, padding);
     let mayBeReplaced = false;
     const onUnanswered = (): void => void (mayBeReplaced ||= !this.#options.checksChecksums());
     await this.#options.retry(() => this.#put(key, parts, sum, onUnanswered));

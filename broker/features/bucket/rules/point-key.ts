@@ -52,18 +52,18 @@ export const isPointId = (text: string): boolean => new RegExp(`^${idForm}$`).te
 
 export const pointsPrefix = (clusterId: string): string => `${clusterPrefix(clusterId)}points/`;
 
-/** An erasure gives a point another `version`. It is the number of zeros before the time, so that all releases read the key. */
+/** An erasure gives a point another key. `padding` is the number of zeros before the time, so that all releases read that key. */
 export const pointKey = (
   clusterId: string,
   { id, timeMs, failedPartitions, isCut }: PointFacts,
-  version = 0,
+  padding = 0,
 ): string =>
-  `${pointsPrefix(clusterId)}${id}-${'0'.repeat(version)}${timeMs}-${isCut === true ? '00' : failedPartitions}`;
+  `${pointsPrefix(clusterId)}${id}-${'0'.repeat(padding)}${timeMs}-${isCut === true ? '00' : failedPartitions}`;
 
-/** A time has 13 digits, and a key has room for 15. So there are three versions, which are used in turn. */
-export function nextVersionsOf({ key, timeMs }: ListedPoint): number[] {
-  const version = key.split('-').at(-2)!.length - String(timeMs).length;
-  return [(version + 1) % 3, (version + 2) % 3];
+/** A time has 13 digits, and a key has room for 15. So there are three paddings, which are used in turn. */
+export function nextPaddingsOf({ key, timeMs }: ListedPoint): number[] {
+  const padding = key.split('-').at(-2)!.length - String(timeMs).length;
+  return [(padding + 1) % 3, (padding + 2) % 3];
 }
 
 /** Returns undefined if the key does not have the form of a restore point. */

@@ -24,7 +24,7 @@ function reused(shown: SavedPartitionFile[], from: number, highWatermark: number
     highWatermark,
     cleanedOffset: 0,
     expiredEnd: 0,
-    keepsHistory: false,
+    keepsOutdated: false,
     pointId: '1',
     epochBefore: (): number => 0,
   };

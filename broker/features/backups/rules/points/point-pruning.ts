@@ -23,7 +23,7 @@ import { NamedFiles } from '../../../bucket/rules/points/named-files.ts';
 import type { FileUsers } from './file-users.ts';
 import type { RecoveryWindow } from './recovery-window.ts';
 
-/** The intact points that were read in an earlier round. */
+/** The intact points that were read in an earlier pruning. */
 export interface KnownPoints {
   readonly points: readonly WrittenBy[];
   /** Their files, by owner. */
@@ -34,7 +34,7 @@ export interface PointListing {
   readonly clusterId: string;
   /** All points, oldest first. The last one was just written. */
   readonly points: readonly ListedPoint[];
-  /** Those that were read in this round, in the same order. */
+  /** Those that were read in this pruning, in the same order. */
   readonly intact: readonly { readonly listed: ListedPoint; readonly point: RestorePoint }[];
   readonly older: KnownPoints;
 }
@@ -59,7 +59,7 @@ type PruningConfig = Pick<
  */
 const earlierPointIntervals = 1.9;
 
-/** Without a recovery window, each round reads at most this many points of former owners. */
+/** Without a recovery window, each pruning reads at most this many points of former owners. */
 const inheritedReadMax = 8;
 
 /** True while a broker of a restored cluster has not downloaded a replica. The point that the restore wrote, its plan, must then stay. */
@@ -81,7 +81,7 @@ export function earlierPoints(points: readonly ListedPoint[], config: PruningCon
 }
 
 /**
- * The points that a round reads. The review of invalid records compares the newest point with those since the last two reviews, and
+ * The points that a pruning reads. The review of invalid records compares the newest point with those since the last two reviews, and
  * with the last inherited one. `points` end with the newest point, which is not among the result.
  */
 export function recentPoints(
@@ -169,7 +169,7 @@ export function pruningOf(
   // A point may be damaged only for a moment, and nobody knows what it has. So it stays until the next pruning.
   const known = new Set([...intact, ...older.points].map(({ listed }) => listed));
   const unread = points.filter((point) => !known.has(point));
-  // A finding of an earlier round names its point by another object.
+  // A finding of an earlier pruning names its point by another object.
   const keptKeys = new Set(
     [...needed, ...unread.filter(({ key }) => !unreadBefore.has(key))].map(({ key }) => key),
   );

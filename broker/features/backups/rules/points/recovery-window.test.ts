@@ -49,7 +49,7 @@ function requireWeek(cluster: Pruned, points: ListedPoint[], lateMs: number): vo
   assert.ok(cluster.nowMs - cluster.points[0]!.timeMs <= 8 * dayMs + lateMs);
 }
 
-test('after each round, a restore reaches each time of the week, also its very start', () => {
+test('after each pruning, a restore reaches each time of the week, also its very start', () => {
   const cluster = new Pruned();
   cluster.run(8 * dayMs);
   cluster.run(2 * dayMs, undefined, () => requireWeek(cluster, cluster.points, stepMs));

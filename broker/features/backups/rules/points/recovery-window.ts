@@ -1,5 +1,5 @@
 // Chooses the restore points that stay for `caudal.remote.recovery.window.ms`. Time is divided into slots, and each slot keeps its
-// first point. Older slots are longer. Each slot lies within one longer slot, so a point that a later round needs is never deleted.
+// first point. Older slots are longer. Each slot lies within one longer slot, so a point that a later pruning needs is never deleted.
 //
 // For example, the window is 7 days, and it is Monday 09:30 UTC. The first point of each day stays, from the last Monday on. The point of
 // that Monday is outside of the window, but a restore to 09:30 of that day needs it.

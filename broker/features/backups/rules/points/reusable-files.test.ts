@@ -14,11 +14,11 @@ const idle = {
   highWatermark: 200,
   cleanedOffset: 0,
   expiredEnd: 0,
-  keepsHistory: false,
+  keepsOutdated: false,
   pointId: '7',
   epochBefore: (): number => 3,
 };
-const history = { keepsHistory: true, cleanedOffset: 250, highWatermark: 300 };
+const compacted = { keepsOutdated: true, cleanedOffset: 250, highWatermark: 300 };
 
 for (const [title, changes, expected] of [
   ['an idle log keeps all its point files', {}, [large, small]],
@@ -26,11 +26,15 @@ for (const [title, changes, expected] of [
   ['a file below the start is left out', { from: 100 }, [small]],
   ['files that begin too late are not used', { from: 0 }, []],
   ['a compaction outdates all files', { cleanedOffset: 50 }, []],
-  ['a history keeps the outdated files, also a small one', { ...history, expiredEnd: 200 }, [large, small]],
-  ['a history ends if a tombstone after it may have expired', { ...history, expiredEnd: 201 }, []],
   [
-    'a history ends if the log has lost records that replaced others',
-    { ...history, epochBefore: (end: number): number => (end > 150 ? 4 : 3) },
+    'a compacted log keeps the outdated files, also a small one',
+    { ...compacted, expiredEnd: 200 },
+    [large, small],
+  ],
+  ['outdated files go if a tombstone after them may have expired', { ...compacted, expiredEnd: 201 }, []],
+  [
+    'outdated files go if the log has lost records that replaced others',
+    { ...compacted, epochBefore: (end: number): number => (end > 150 ? 4 : 3) },
     [],
   ],
   [
@@ -70,14 +74,14 @@ test('the files of a slow log have at least 4 MiB on average, and merging at mos
   }
 });
 
-test('a history gets about 20 files a day, and merges each record at most once', () => {
+test('a compacted log gets about 20 files a day, and merges each record at most once', () => {
   let files = [{ ...large, baseOffset: 0, endOffset: 1, bytes: 3 << 20, pointId: '1' }];
   let uploaded = 0;
   for (let number = 2; number < 98; number++) {
     const pointId = String(number);
     files = reusableFiles(savedPartition({ files }), {
       ...idle,
-      ...history,
+      ...compacted,
       from: 0,
       highWatermark: number,
       pointId,

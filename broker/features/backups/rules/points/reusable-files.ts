@@ -4,7 +4,7 @@
 // epoch, and was not compacted since. For example, two files of epoch 3 have the offsets 0 to 99 and 100 to 199. If an unclean election
 // has begun epoch 4 at 150, only the first one is used again.
 //
-// A compacted log may also keep files that are outdated (`compacted-history.ts`). No tombstone or marker after them may be missing,
+// A compacted log may also keep files that are outdated (`outdated-files.ts`). No tombstone or marker after them may be missing,
 // or a restore would bring back a deleted key, or give a transaction the outcome of the next one.
 //
 // Otherwise the leader reads the log again after a compaction, and ends its files where the earlier ones ended. A file that
@@ -16,7 +16,7 @@ import type {
 } from '../../../../../common/protocol/generated/record/saved-partition.ts';
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../../../common/protocol/record-batch.ts';
 import { firstEndingAfter } from '../../../bucket/rules/points/file-list.ts';
-import { withoutUnmergedEnd } from './compacted-history.ts';
+import { withoutUnmergedEnd } from './outdated-files.ts';
 import { isPlaceholder, shownFilesMin } from './file-outline.ts';
 
 export interface LogToSave {
@@ -27,7 +27,7 @@ export interface LogToSave {
   readonly cleanedOffset: number;
   /** The log has all its tombstones and markers from here on, unless later records have replaced them. */
   readonly expiredEnd: number;
-  readonly keepsHistory: boolean;
+  readonly keepsOutdated: boolean;
   /** The point that is being written. */
   readonly pointId: string;
   readonly epochBefore: (offset: number) => number;
@@ -37,7 +37,7 @@ export interface LogToSave {
 export const fileBytes: number = 8 << 20;
 /** Files below this size are merged. */
 export const smallFileBytes: number = fileBytes / 2;
-/** Last files below this size are rewritten with each new record. Only a history leaves several. */
+/** Last files below this size are rewritten with each new record. Only a compacted log has several. */
 const tinyFileBytes = 1 << 20;
 
 /**
@@ -56,7 +56,7 @@ function withoutSmallEnd(files: SavedPartitionFile[]): SavedPartitionFile[] {
 export function reusableFiles(previous: SavedPartition | undefined, log: LogToSave): SavedPartitionFile[] {
   if (previous === undefined) return [];
   const isOutdated = previous.cleanedOffset !== log.cleanedOffset;
-  if (isOutdated && !log.keepsHistory) return [];
+  if (isOutdated && !log.keepsOutdated) return [];
   const files = previous.files.filter(({ endOffset }) => endOffset > log.from);
   if ((files[0]?.baseOffset ?? Infinity) > log.from) return [];
   const lastAt = files.findLastIndex(
@@ -70,7 +70,7 @@ export function reusableFiles(previous: SavedPartition | undefined, log: LogToSa
   const right = files.slice(0, lastAt + 1);
   if (last.endOffset >= log.highWatermark) return right;
   if (last.endOffset < log.expiredEnd) return [];
-  const kept = log.keepsHistory
+  const kept = log.keepsOutdated
     ? withoutUnmergedEnd(right, log.pointId, smallFileBytes)
     : withoutSmallEnd(right);
   return (kept.at(-1)?.endOffset ?? Infinity) < log.expiredEnd ? right : kept;

@@ -95,7 +95,7 @@ for (const [title, keys, changed, configs] of [
     onRequestOnly,
   );
 
-/** The ballast keeps the history below twice the size of the log. */
+/** The ballast keeps the outdated files below twice the size of the log. */
 async function begin(
   fixture: TieredFixture,
   replicas: readonly number[],

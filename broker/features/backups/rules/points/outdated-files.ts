@@ -1,7 +1,7 @@
-// Limits the uploads of a compacted log. A compaction changes most of its files, so the points keep the outdated ones, the *history*,
+// Limits the uploads of a compacted log. A compaction changes most of its files, so the points keep the outdated ones,
 // and only add the new records. A restore then has some replaced records too, and compacts them again.
 //
-// The log is copied again once in each `caudal.remote.compaction.lag.ms`, and when its history has twice its size. Apart from the
+// The log is copied again once in each `caudal.remote.compaction.lag.ms`, and when its files have twice its size. Apart from the
 // former, a written byte causes at most four uploaded ones: one when it is added, two for a merge, and one for the next copy.
 
 import { crc32c } from '../../../../../common/base/hash/crc32c.ts';
@@ -13,7 +13,7 @@ import type { SavedLog } from '../../../bucket/rules/points/saved-log-format.ts'
 export const outdatedByCompaction = -1;
 
 /** The controller's decision. Each partition has its own time of the day, so that no point copies all logs. */
-export function mayKeepHistory(previous: SavedLog, timeMs: number, lagMs: number): boolean {
+export function mayKeepOutdated(previous: SavedLog, timeMs: number, lagMs: number): boolean {
   const name = Uint8Array.from(partitionKey(previous), (one) => one.charCodeAt(0));
   const shiftMs = crc32c(name, 0, name.length);
   const periodOf = (ms: number): number => Math.floor((ms + shiftMs) / lagMs);
@@ -21,8 +21,8 @@ export function mayKeepHistory(previous: SavedLog, timeMs: number, lagMs: number
 }
 
 /** The leader's decision. A copy then uploads no more than it frees, and a restore needs at most twice the space. */
-export const isHistoryAffordable = (historyBytes: number, logBytes: number): boolean =>
-  historyBytes > 0 && historyBytes < 2 * logBytes;
+export const areOutdatedAffordable = (outdatedBytes: number, logBytes: number): boolean =>
+  outdatedBytes > 0 && outdatedBytes < 2 * logBytes;
 
 /** The id of a point ends with its number. */
 const isTenth = (pointId: string): boolean => pointId.endsWith('0');
