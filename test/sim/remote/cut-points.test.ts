@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readers } from '../scenario/scenario-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
-import { beginPoint, isNewestCut, withAnswers } from './cut/steps.ts';
+import { beginPoint, isNewestCut, takeUncutPoint, withAnswers } from './cut/steps.ts';
 import { exported } from './invalid-fixture.ts';
 import { commit, committed, keysIn, loseAll, restore, served, takePoint } from './restore-fixture.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
@@ -107,10 +107,7 @@ scenario(
     const { cluster } = fixture;
     await createTopics(fixture);
     await fixture.write(2);
-    await withAnswers(
-      (request, usual) => usual({ ...request, cutStep: '', notes: [] }),
-      () => takePoint(fixture),
-    );
+    await takeUncutPoint(fixture);
     assert.equal(
       cluster.warnings.filter((line) => line.includes('the restore point is not one cut')).length,
       1,

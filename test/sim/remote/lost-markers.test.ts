@@ -7,8 +7,9 @@ import { batchBytes } from '../../../common/protocol/record-batch.ts';
 import { markerIn } from '../../../common/protocol/transaction-marker.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
+import { takeUncutPoint } from './cut/steps.ts';
 import { eraseAndElect } from './election-fixture.ts';
-import { loseAll, restore, takePoint } from './restore-fixture.ts';
+import { loseAll, restore } from './restore-fixture.ts';
 import { scenario, tiered, type TieredFixture } from './tiered-fixture.ts';
 
 /** Leaves the record of a transaction at offset 0 in the bucket, and its marker only on the disk. Resolves to the end of the objects. */
@@ -19,7 +20,7 @@ async function uploadWithoutMarker(
 ): Promise<number> {
   const { cluster, admin } = fixture;
   await cluster.create(orders, [3], tiered);
-  await takePoint(fixture);
+  await takeUncutPoint(fixture);
   const begin = async (id: string) => {
     const producer = simProducer(admin.client, id);
     const identity = await producer.init({ timeoutMs: 600_000 });

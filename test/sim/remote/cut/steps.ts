@@ -44,3 +44,10 @@ export async function withAnswers<Result>(
   } as Answer);
   return work().finally(() => mocked.mock.restore());
 }
+
+/** The brokers answer like those of release 0.5.0. A restore extends such a point also by objects with transactions. */
+export const takeUncutPoint = (fixture: TieredFixture): Promise<unknown> =>
+  withAnswers(
+    (request, usual) => usual({ ...request, cutStep: '', notes: [] }),
+    () => takePoint(fixture),
+  );
