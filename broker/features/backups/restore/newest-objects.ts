@@ -130,12 +130,13 @@ export async function addsTransactions(
 ): Promise<boolean> {
   const from = inPoint.endOffset;
   if (saved.endOffset <= from) return false;
-  // The point files of a tiered log begin at a transaction that was open at the cut.
-  let isFound = inPoint.files.length > 0;
+  let isFound = false;
   const prefix = partitionPrefix(store.clusterId, inPoint.topicId, inPoint.index);
   const check = async (object: RemoteObject): Promise<void> => {
     if (isFound || validOffsets(object, saved.epochs as EpochStart[], from) === undefined) return;
-    if ((await trailerOf(run, store, object))?.hasTransactions === true) isFound = true;
+    const { hasTransactions = false, open = [] } = (await trailerOf(run, store, object)) ?? {};
+    // An object may lie between the records and the marker of a transaction that was open at the cut.
+    if (hasTransactions || open.length > 0) isFound = true;
   };
   for (const entry of (await listObjects(run, prefix, { from, edges: [] })).objects)
     if (!isFound) await processInParallel(await objectsOf(run, prefix, entry), () => trailersInFlight, check);
