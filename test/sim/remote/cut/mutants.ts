@@ -38,6 +38,14 @@ export const mutants: readonly PlantedBug[] = [
     words: ['retentionDuringLongPoint'],
   },
   {
+    name: 'compaction removes a tombstone below the log start before the save',
+    file: 'broker/log/cleaner/log-cleaner.ts',
+    find: 'stored.cutStartOffset < stored.log.logStartOffset',
+    replace: 'false',
+    expects: hasRecords,
+    words: ['compactionBelowStart'],
+  },
+  {
     name: 'deleted records stay for a point on a nearly full disk',
     file: 'broker/log/housekeeping.ts',
     find: '!isNearlyFull(this.#store)',

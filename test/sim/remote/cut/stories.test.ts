@@ -6,6 +6,7 @@ import * as stories from './stories.ts';
 for (const [title, story] of [
   ['a point has the records that DeleteRecords removes after its cut', stories.deletionAfterCut],
   ['a slow point has the records that retention removes after its cut', stories.retentionDuringLongPoint],
+  ['compaction keeps the tombstones of deleted records for a point', stories.compactionBelowStart],
   ['a nearly full disk frees deleted records, and the controller cuts again', stories.deletionOnFullDisk],
   ['deleted records leave the disk a minute after their point has failed', stories.deletionDuringFailedPoint],
   ['a restore names the tiered records that were deleted after the cut', stories.deletionOfTieredRecords],

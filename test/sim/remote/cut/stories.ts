@@ -83,6 +83,30 @@ export async function retentionDuringLongPoint(fixture: TieredFixture): Promise<
   assert.equal((await briefRecordsOf(fixture, 'copy')).length, 3, 'the point has the records of its cut');
 }
 
+/** The lag lets two cleanings run before the save. Neither sees the tombstone as the newest record of its key. */
+export async function compactionBelowStart(fixture: TieredFixture): Promise<void> {
+  const { cluster, client } = fixture;
+  await cluster.create(orders, [3], {
+    ...oneReplica,
+    'cleanup.policy': 'compact,delete',
+    'segment.ms': '1000',
+    'min.cleanable.dirty.ratio': '0',
+    'min.compaction.lag.ms': '15000',
+    'delete.retention.ms': '100',
+  });
+  await client.write(3, 'erased', { key: 'user' });
+  await client.write(3, null, { key: 'user' });
+  for (const value of ['first', 'second', 'third']) {
+    await client.write(3, value, { key: value });
+    await fixture.sleep(3_000);
+  }
+  const finish = await beginPoint(fixture);
+  await fixture.deleteBefore(2);
+  await cluster.until(() => cluster.log(3).cleanedOffset === 4);
+  await finish();
+  await assertRestored(fixture, ['erased', null, 'first', 'second', 'third']);
+}
+
 export async function deletionOnFullDisk(fixture: TieredFixture): Promise<void> {
   await fixture.cluster.create(orders, [3], oneReplica);
   await fixture.write(3);
@@ -107,7 +131,7 @@ export async function deletionDuringFailedPoint(fixture: TieredFixture): Promise
   const finish = await beginPoint(fixture);
   await fixture.deleteBefore(3);
   bucket.refuseFor(3_600_000);
-  const failing = assert.rejects(finish(), Error);
+  const failing = assert.rejects(finish(), /the simulated bucket answers unavailable/);
   await fixture.sleep(20_000);
   assert.equal(firstOnDisk(fixture), 0);
   await failing;
