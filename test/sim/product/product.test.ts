@@ -12,6 +12,7 @@ import {
   run,
   runWithAllActions,
   runWithBalance,
+  runWithCuts,
   runWithErasure,
   runWithFileRanges,
   runWithKeptRecords,
@@ -83,6 +84,11 @@ const chosenRuns: readonly ChosenRun[] = [
   { work: runWithTopicChanges, numbers: [1], forced: ['commit of the consumer group', 'undelete'] },
   { work: runWithRacks, numbers: [1], forced: ['restore', 'survived loss'] },
   { work: runWithRecoveryWindow, numbers: [1], forced: ['restore of an older point'] },
+  {
+    work: runWithCuts,
+    numbers: [1],
+    forced: ['transaction before the restore of a cut', 'transaction before the restore of a topic'],
+  },
   { work: runWithErasure, numbers: [1], forced: ['erased topic'] },
   {
     work: runWithBalance,

@@ -116,7 +116,11 @@ export const runWithKeptRecords = (seed: number): Promise<ProductRun> =>
 export const runWithRecoveryWindow = (seed: number): Promise<ProductRun> =>
   run(seed, ['recovery window', 'frequent points', 'compacted', 'delete records', 'restore an older point']);
 
-/** Topics are erased from the restore points, which also have the history of a compacted topic. */
+/** Topics and the cluster are restored from points that were taken amid commits. */
+export const runWithCuts = (seed: number): Promise<ProductRun> =>
+  run(seed, ['tiered', 'transactions', 'restore a topic', 'restore the newest point']);
+
+/** Topics are erased from the restore points, which also have outdated files of a compacted topic. */
 export const runWithErasure = (seed: number): Promise<ProductRun> =>
   run(seed, ['compacted', 'frequent points', 'erase a topic']);
 

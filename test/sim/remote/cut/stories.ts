@@ -19,7 +19,7 @@ const earliest = -2;
 const firstOnDisk = ({ cluster, leader }: TieredFixture): number =>
   cluster.log(leader).segments[0]!.baseOffset;
 
-async function assertRestored(fixture: TieredFixture, values: readonly string[]): Promise<void> {
+async function assertRestored(fixture: TieredFixture, values: readonly (string | null)[]): Promise<void> {
   assert.ok(isNewestCut(fixture), 'the point is one cut');
   loseAll(fixture);
   await restore(fixture);
