@@ -104,15 +104,21 @@ function loadProducers(recovery: Recovery, limit: number): number {
   return snapshot?.offset ?? -1;
 }
 
+/** No checksum covers the leader epoch of a batch. If it is damaged, a later read finds that by the stored epochs. */
+function epochOf({ options, storedEpochs }: Recovery, bytes: Uint8Array, start: number): LeaderEpoch {
+  // The stored epochs begin at the log start, which may lie within the batch.
+  const lastOffset = batchLastOffset(bytes, start) as Offset;
+  const isStored = batchBaseOffset(bytes, start) < durableEnd(options);
+  const stored = isStored ? storedEpochs?.epochFor(lastOffset) : syncedEpochOf(options, lastOffset);
+  // A deleted batch has no later epoch than the log start.
+  const epochMax = isStored && storedEpochs?.pairs.length ? storedEpochs.pairs.epochAt(0) : Infinity;
+  return stored ?? (Math.max(0, Math.min(batchLeaderEpoch(bytes, start), epochMax)) as LeaderEpoch);
+}
+
 /** Applies a scanned batch to the leader epochs, and to the producer state unless that already includes it. */
 function applyBatch(recovery: Recovery, segment: Segment, { bytes, start }: ScannedBatch): void {
   const baseOffset = batchBaseOffset(bytes, start) as Offset;
-  // No checksum covers the leader epoch of a batch. If it is damaged, a later read finds that by the stored epochs.
-  const isStored = baseOffset < durableEnd(recovery.options);
-  const stored = isStored
-    ? recovery.storedEpochs?.epochFor(baseOffset)
-    : syncedEpochOf(recovery.options, baseOffset);
-  const epoch = stored ?? (Math.max(0, batchLeaderEpoch(bytes, start)) as LeaderEpoch);
+  const epoch = epochOf(recovery, bytes, start);
   if (recovery.epochs.epochFor(baseOffset) !== epoch) {
     // Stored epochs after the previous batch have no records, or begin at a log start that the crash has undone.
     const end = segment.nextOffset as Offset;

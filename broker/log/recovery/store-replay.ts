@@ -99,10 +99,11 @@ function differs(
   at: number,
 ): boolean {
   const baseOffset = batchBaseOffset(bytes, at) as Offset;
-  if (comparedGap === undefined || baseOffset < Math.max(point?.offset ?? 0, log.logStartOffset))
+  const lastOffset = batchLastOffset(bytes, at) as Offset;
+  if (comparedGap === undefined || baseOffset < (point?.offset ?? 0) || lastOffset < log.logStartOffset)
     return false;
   return (
-    baseOffset === comparedGap || log.epochs.epochFor(baseOffset) !== Math.max(0, batchLeaderEpoch(bytes, at))
+    baseOffset === comparedGap || log.epochs.epochFor(lastOffset) !== Math.max(0, batchLeaderEpoch(bytes, at))
   );
 }
 

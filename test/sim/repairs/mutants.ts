@@ -29,6 +29,14 @@ export const mutants: readonly PlantedBug[] = [
     words: ['a search by time returns no damaged'],
   },
   {
+    name: 'a replay does not compare a batch that is partly deleted',
+    file: 'broker/log/recovery/store-replay.ts',
+    find: 'lastOffset < log.logStartOffset',
+    replace: 'baseOffset < log.logStartOffset',
+    expects: /the epochs are wrong/,
+    words: ['a batch that is partly deleted'],
+  },
+  {
     name: 'the gap of another history is believed',
     file: 'broker/log/repair/intact-batches.ts',
     find: 'isSameHistory ? Math.max(next, endOffset) : next',

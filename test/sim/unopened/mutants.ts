@@ -75,7 +75,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a recovery takes the leader epochs of large runs from the batches',
     file: 'broker/log/recovery/partition-recovery.ts',
-    find: 'syncedEpochOf(recovery.options, baseOffset)',
+    find: 'syncedEpochOf(options, lastOffset)',
     replace: 'undefined',
     expects: /the leader epochs are wrong/,
     words: ['largeRunsHaveWrongEpochs'],
