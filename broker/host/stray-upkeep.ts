@@ -51,6 +51,12 @@ const firstPassMs = 60_000;
 const readPauseFactor = 10;
 const onlyCopy = 'it may have the only copy of some records';
 
+/** A disk may have damaged the epoch of the last batch. After a loss, that batch may be lost itself, so an impossible epoch keeps the directory. */
+function lastEpochOf({ epoch, epochBefore = epoch }: StrayTail, state: PartitionImage): number {
+  const isImpossible = epoch > state.leaderEpoch || epoch < epochBefore;
+  return isImpossible && epochBefore <= state.leaderEpoch && lossEpochOf(state) < 0 ? epochBefore : epoch;
+}
+
 export class StrayUpkeep {
   readonly #options: StrayUpkeepOptions;
   readonly #loop: Loop;
@@ -115,7 +121,7 @@ export class StrayUpkeep {
     const id = { topicId: topic.id, partition };
     const tail = (notes.tail ??= await readTail(store, folder.path, () => tasks.isStopped));
     // A former partition with this number has lost records. The log start of the present one has not deleted them.
-    if (tail.epoch < (topic.fold?.history[partition]?.lossEpoch ?? -1)) return onlyCopy;
+    if (Math.max(tail.epoch, -1) < (topic.fold?.history[partition]?.lossEpoch ?? -1)) return onlyCopy;
     const start = await this.#logStart(id);
     const state = this.#stateOf(id);
     if (start === undefined || state === undefined || tasks.isStopped) return undefined;
@@ -126,7 +132,8 @@ export class StrayUpkeep {
       return undefined;
     }
     await this.#trim(folder, start);
-    const isCovered = (): Promise<boolean | undefined> => this.#leaderHasAll(id, tail.epoch, { start, end });
+    const isCovered = (): Promise<boolean | undefined> =>
+      this.#leaderHasAll(id, lastEpochOf(tail, state), { start, end });
     const wasCovered = await isCovered();
     if (wasCovered !== true) return wasCovered === false ? onlyCopy : undefined;
     // The read may take hours, and the partition may lose records meanwhile.

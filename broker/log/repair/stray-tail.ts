@@ -10,11 +10,18 @@ export interface StrayTail {
   /** The offset after the last intact batch; 0 without one. */
   readonly endOffset: number;
   readonly epoch: number;
+  /** That of the intact batch before it. No checksum covers either. */
+  readonly epochBefore?: number | undefined;
   /** Damaged bytes follow that batch. A person may still get records from them. */
   readonly isCutOff: boolean;
 }
 
 const noTail: StrayTail = { endOffset: 0, epoch: -1, isCutOff: false };
+
+function joined(earlier: StrayTail, later: StrayTail): StrayTail {
+  if (later.endOffset === 0) return { ...earlier, isCutOff: earlier.isCutOff || later.isCutOff };
+  return { ...later, epochBefore: later.epochBefore ?? (earlier.endOffset > 0 ? earlier.epoch : undefined) };
+}
 
 /** No checksum covers the base offset of a batch. One below `firstOffset` counts as damage, or it would hide all earlier segments. */
 async function tailOfFile(
@@ -37,7 +44,8 @@ async function tailOfFile(
       if (isDamagedRange(step)) tail = { ...tail, isCutOff: true };
       else {
         const endOffset = batchLastOffset(step.bytes, step.start) + 1;
-        tail = { endOffset, epoch: batchLeaderEpoch(step.bytes, step.start), isCutOff: false };
+        const epoch = batchLeaderEpoch(step.bytes, step.start);
+        tail = joined(tail, { endOffset, epoch, isCutOff: false });
       }
     }
   } finally {
@@ -55,10 +63,10 @@ export async function readTail(
   const names = store.context.disk.list(folder).map(({ name }) => name);
   const segments = names.filter((name) => /^\d+\.log(\.swap)?$/.test(name)).sort();
   let tail = noTail;
-  while (tail.endOffset === 0 && segments.length > 0) {
+  while (tail.epochBefore === undefined && segments.length > 0) {
     const name = segments.pop()!;
     const earlier = await tailOfFile(store, `${folder}/${name}`, Number.parseInt(name, 10), isStopped);
-    tail = { ...earlier, isCutOff: earlier.isCutOff || tail.isCutOff };
+    tail = joined(earlier, tail);
   }
   if (!names.includes(unreplayedName)) return tail;
   const unreplayed = await tailOfFile(store, `${folder}/${unreplayedName}`, 0, isStopped);

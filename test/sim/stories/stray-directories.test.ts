@@ -299,3 +299,27 @@ story(
     await assertLeft(cluster, 'first', 'second', 'third');
   },
 );
+
+/** Raises the leader epoch of the last batch in the stray directory, which has a segment of its own. */
+async function raiseLastEpoch(cluster: ScriptedCluster): Promise<void> {
+  const file = cluster.machine(3).disk.open(`${stray}/${segmentName(2)}.log`, 'write');
+  file.writeSync([Uint8Array.of(16)], 14);
+  await file.sync().finally(() => file.close());
+}
+
+story('a damaged leader epoch in its last batch does not keep a stray directory', async (actors) => {
+  const { cluster } = actors;
+  await begin(actors, [2, 3]);
+  await copyFolder(cluster)(() => raiseLastEpoch(cluster));
+  await assertLeft(cluster);
+});
+
+story('a damaged leader epoch does not end a stray directory whose last batch is lost', async (actors) => {
+  const { cluster } = actors;
+  await loseThird(actors);
+  await write(actors, 'fourth');
+  await cluster.stop(3);
+  await raiseLastEpoch(cluster);
+  await cluster.start([3]);
+  await assertLeft(cluster, 'first', 'second', 'third');
+});
