@@ -10,6 +10,7 @@ import {
 import type { Cluster } from './cluster.ts';
 import { PartitionError } from './errors.ts';
 import { byLeader } from './route.ts';
+import { gapsIn, gapsTagOf, noGaps, type OffsetGaps } from '../common/protocol/history/offset-gaps.ts';
 
 /** Special values of `timestamp`, for the end and the start of the log. */
 export const latestTimestamp = -1;
@@ -23,19 +24,52 @@ export interface OffsetQuery {
   /** Milliseconds since the epoch, or one of the constants above. */
   readonly timestamp: number;
   readonly readCommitted?: boolean;
+  readonly wantsGaps?: boolean;
 }
 
 /** Returns offsets by partition, -1 if no record has such a late timestamp. Retries after a leader change. */
-export function listOffsets(cluster: Cluster, query: OffsetQuery): Promise<Map<number, number>> {
+export async function listOffsets(cluster: Cluster, query: OffsetQuery): Promise<Map<number, number>> {
+  const answers = await askLeaders(cluster, query);
+  return new Map(answers.entries().map(([partition, { offset }]) => [partition, offset]));
+}
+
+export interface EndWithGaps {
+  readonly end: number;
+  readonly gaps: OffsetGaps | undefined;
+}
+
+/** Like `listOffsets` for the ends, with the offsets that each log has skipped after a loss. */
+export async function listEndsWithGaps(
+  cluster: Cluster,
+  topic: string,
+  partitions: readonly number[],
+): Promise<Map<number, EndWithGaps>> {
+  const answers = await askLeaders(cluster, {
+    topic,
+    partitions,
+    timestamp: latestTimestamp,
+    wantsGaps: true,
+  });
+  return new Map(
+    answers
+      .entries()
+      .map(([partition, one]) => [partition, { end: one.offset, gaps: gapsIn(one.unknownTags) }]),
+  );
+}
+
+function askLeaders(
+  cluster: Cluster,
+  query: OffsetQuery,
+): Promise<Map<number, ListOffsetsResponsePartition>> {
   return cluster.retry(async () => {
     const route = await cluster.route(query.topic);
-    const found = new Map<number, number>();
+    const found = new Map<number, ListOffsetsResponsePartition>();
     for (const [leaderId, partitions] of byLeader(route, query.partitions)) {
       if (leaderId < 0) {
         throw new PartitionError(errorCode.LEADER_NOT_AVAILABLE, query.topic, partitions[0] ?? 0);
       }
-      for (const [partition, { offset }] of await askLeader(cluster, leaderId, { ...query, partitions })) {
-        found.set(partition, offset);
+      for (const [partition, answer] of await askLeader(cluster, leaderId, { ...query, partitions })) {
+        found.set(partition, answer);
       }
     }
     return found;
@@ -75,6 +109,7 @@ async function askLeader(
     isolationLevel: query.readCommitted === true ? 1 : 0,
     topics: [listOffsetsRequestTopic({ name: topic, partitions })],
     timeoutMs: 30_000,
+    ...(query.wantsGaps === true && { unknownTags: [gapsTagOf(noGaps)] }),
   });
   const connection = await cluster.node(leaderId);
   const response = await connection.request(listOffsetsApi, request);

@@ -185,7 +185,7 @@ export class GroupGauges {
       replica === undefined
         ? leaderLags.ends({ topicId: topic.id, partition })
         : { startOffset: replica.stored.log.logStartOffset, endOffset: replica.highWatermark };
-    return ends && offsetsBehind(ends, offset);
+    return ends && offsetsBehind(ends, offset, topic.image.partitions[partition]?.gaps);
   }
 
   /** The leader also knows an age that a follower does not have in memory, such as that of a record in the bucket. */
@@ -194,8 +194,10 @@ export class GroupGauges {
     const offset = committed(partition);
     if (offset < 0) return undefined;
     const replica = currentReplica(topic, partition, brokerId);
+    const gaps = topic.image.partitions[partition]?.gaps;
     return (
-      (replica && secondsBehind(replica, offset, { nowMs: this.#clock.wall(), logEndReader, sparseTimes })) ??
+      (replica &&
+        secondsBehind(replica, offset, { nowMs: this.#clock.wall(), gaps, logEndReader, sparseTimes })) ??
       leaderLags.unread(groupId, { topicId: topic.id, partition }, offset)?.seconds
     );
   }

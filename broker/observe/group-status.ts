@@ -225,6 +225,7 @@ export class GroupStatuses implements GroupStatusView {
   ): Omit<GroupPartition, 'topic' | 'partition' | 'memberId' | 'retention' | 'committedOffset'> {
     const { brokerId, leaderLags } = this.#dependencies;
     const hosted = currentReplica(topic, partition, brokerId);
+    const gaps = topic.image.partitions[partition]?.gaps;
     if (hosted === undefined) {
       const place = { topicId: topic.id, partition };
       const ends = leaderLags.ends(place);
@@ -233,7 +234,7 @@ export class GroupStatuses implements GroupStatusView {
           ? unknownLag
           : {
               ...unknownLag,
-              records: ends && offsetsBehind(ends, committedOffset),
+              records: ends && offsetsBehind(ends, committedOffset, gaps),
               ...leaderLags.unread(groupId, place, committedOffset),
             };
       return { startOffset: ends?.startOffset, endOffset: ends?.endOffset, lag };
@@ -246,6 +247,7 @@ export class GroupStatuses implements GroupStatusView {
           ? unknownLag
           : consumableLag(hosted, committedOffset, {
               nowMs: this.#dependencies.clock.wall(),
+              gaps,
               logEndReader: this.#dependencies.logEndReader,
               sparseTimes: this.#dependencies.sparseTimes,
             }),

@@ -1,7 +1,7 @@
 // Lag of a group in one partition, in records, bytes and seconds, computed from memory. An unknown value is undefined, never 0.
 //
 // Only records that a consumer can still read count: from the committed offset, or from the log start offset if that is higher, to
-// the last stable offset. Transaction markers at the end do not count.
+// the last stable offset. Offset gaps do not count, and neither do transaction markers at the end.
 
 import type { BrokerId } from '../../common/base/brand.ts';
 import type { HostedTopic } from '../host/replication/hosting/hosted-topics.ts';
@@ -13,12 +13,18 @@ import { timestampNear } from '../log/read/record-age.ts';
 import type { SparseTimes } from '../log/read/sparse-times.ts';
 import type { GroupLag } from '../../common/admin-api/group-status.ts';
 import type { LogEndReader } from './log-end-reader.ts';
+import {
+  type OffsetGaps,
+  offsetsBetween,
+  withoutOuterGaps,
+} from '../../common/protocol/history/offset-gaps.ts';
 
 const unknownLag: GroupLag = { records: undefined, bytes: undefined, seconds: undefined };
 const noLag: GroupLag = { records: 0, bytes: 0, seconds: 0 };
 
 interface LagReading {
   readonly nowMs: number;
+  readonly gaps?: OffsetGaps | undefined;
   /** Detects transaction markers at the end of a log that is not in memory. */
   readonly logEndReader: LogEndReader;
   readonly sparseTimes: SparseTimes;
@@ -37,8 +43,8 @@ export function consumableLag(
   committed: number,
   reading: LagReading,
 ): GroupLag {
-  const next = nextRead(log, committed);
-  const records = recordsBetween(log, next, lastStableOffset, reading.logEndReader);
+  const { from: next, end } = withoutOuterGaps(reading.gaps, nextRead(log, committed), lastStableOffset);
+  const records = recordsBetween(log, next, end, reading);
   if (records === undefined) return unknownLag;
   return records <= 0 ? noLag : { records, bytes: bytesFrom(log, next), seconds: ageOf(log, next, reading) };
 }
@@ -49,8 +55,8 @@ export function secondsBehind(
   committed: number,
   reading: LagReading,
 ): number | undefined {
-  const next = nextRead(log, committed);
-  const records = recordsBetween(log, next, highWatermark, reading.logEndReader);
+  const { from: next, end } = withoutOuterGaps(reading.gaps, nextRead(log, committed), highWatermark);
+  const records = recordsBetween(log, next, end, reading);
   if (records === undefined) return undefined;
   return records <= 0 ? 0 : ageOf(log, next, reading);
 }
@@ -59,16 +65,19 @@ function recordsBetween(
   log: PartitionLog,
   next: number,
   limit: number,
-  reader: LogEndReader,
+  { logEndReader, gaps }: LagReading,
 ): number | undefined {
   const endFromMemory = dataEnd(log, limit);
-  const end = endFromMemory <= next ? next : reader.dataEnd(log, next, endFromMemory);
-  return end === undefined ? undefined : end - next;
+  const end = endFromMemory <= next ? next : logEndReader.dataEnd(log, next, endFromMemory);
+  return end === undefined ? undefined : offsetsBetween(gaps, next, end);
 }
 
 /** The lag by the ends of a partition alone. Transaction markers count as records here. */
-export const offsetsBehind = ({ startOffset, endOffset }: PartitionEnds, committed: number): number =>
-  Math.max(0, endOffset - Math.max(committed, startOffset));
+export const offsetsBehind = (
+  { startOffset, endOffset }: PartitionEnds,
+  committed: number,
+  gaps?: OffsetGaps,
+): number => Math.max(0, offsetsBetween(gaps, Math.max(committed, startOffset), endOffset));
 
 /** Records below the log start offset are deleted, so a consumer skips them. */
 const nextRead = (log: PartitionLog, committed: number): number => Math.max(committed, log.logStartOffset);

@@ -89,7 +89,7 @@ function readAdmissionOf(context: BrokerContext): ReadAdmission | undefined {
 
 export function dataPart(
   context: BrokerContext,
-  { replicas, lookUps }: PartitionsPart,
+  { replicas, lookUps, gaps }: PartitionsPart,
   housekeeping: Housekeeping,
 ): DataPart {
   const { ports, storage, metadata, deadlines, config, cluster, traffic: observer } = context;
@@ -150,7 +150,7 @@ export function dataPart(
       }),
       describeCompactionRoute(replicas),
       describeProducersRoute(replicas),
-      describeReplicaRoute(replicas),
+      describeReplicaRoute(replicas, gaps),
       describeLogDirsRoute({ replicas, logDir, space: () => disk.space(logDir) }),
       alterReplicaLogDirsRoute({ replicas, metadata, logDir }),
     ],

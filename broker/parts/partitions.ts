@@ -23,6 +23,7 @@ import type { Tiering } from '../host/replication/tiering.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { RemoteLog } from '../log/read/read-result.ts';
 import { reportOwnRecovery } from '../host/replication/recovery-reports.ts';
+import { LeaderGaps } from '../host/replication/gaps/leader-gaps.ts';
 
 /** Serves the old records that have left the disk. */
 export interface RemoteTier extends Tiering {
@@ -43,6 +44,7 @@ export interface PartitionsPart<Tier extends RemoteTier = RemoteTier> extends Pa
   readonly coordinatorReads: ReadPath;
   /** For small reads that no client waits for, such as the age of a record. */
   readonly backgroundReads: ReadPath;
+  readonly gaps: LeaderGaps;
   readonly readBack: OnDemand<ReadBack>;
   readonly lastCopies: LastCopies;
 }
@@ -91,6 +93,7 @@ export function partitionsPart<Tier extends RemoteTier>(
     partitionVerifier,
     coordinatorReads: reads(storageLimits.coordinatorLoadsMax),
     backgroundReads: reads(storageLimits.lagReadsMax, 'background'),
+    gaps: leaderGapsOf(context, replicas, reads(storageLimits.lagReadsMax)),
     ...readBacks,
     start: () => replicas.hosted.load(metadata.image()),
     observe(registry) {
@@ -109,6 +112,14 @@ export function partitionsPart<Tier extends RemoteTier>(
         one?.close();
     },
   };
+}
+
+function leaderGapsOf(context: BrokerContext, replicas: ReplicaManager, reads: ReadPath): LeaderGaps {
+  const { brokerId, image, cluster } = context;
+  const tasks = context.tasks.child('offset gaps');
+  const gaps = new LeaderGaps({ brokerId, replicas, reads, controller: cluster.controller, image, tasks });
+  replicas.extendRules((usual) => gaps.rules(usual));
+  return gaps;
 }
 
 function membershipOf(

@@ -1,7 +1,7 @@
 /**
  * Lag of a group in one partition. An unknown value is undefined, never 0.
  *
- *   records   log end offset minus committed offset, without deleted records; negative if the committed offset is after the end
+ *   records   log end offset minus committed offset, without deleted records and offset gaps; negative if the committed offset is after the end
  *   bytes     size of these records; the protocol only returns the size of the whole log, so a part is estimated
  *   seconds   age of the next record that the group will read, by its timestamp; in the bucket, an estimate
  */
@@ -10,6 +10,7 @@ import type { Cluster } from '../../client/cluster.ts';
 import { CorruptBatchError } from '../../client/errors.ts';
 import { type Codecs, type RecordPlace, recordTime } from '../../client/record-time.ts';
 import type { TopicLog, TopicView } from './topic-logs.ts';
+import { offsetsBetween } from '../../common/protocol/history/offset-gaps.ts';
 
 export interface Lag {
   readonly records: number | undefined;
@@ -42,7 +43,7 @@ export async function lagIn(
   if (log === undefined) return unknownLag;
   // The group cannot read records that retention has deleted.
   const next = Math.max(offset, log.start);
-  const records = log.end - next;
+  const records = offsetsBetween(log.gaps, next, log.end);
   if (records < 0) return { ...unknownLag, records };
   if (records === 0) return { records, bytes: 0, bytesAreEstimated: false, seconds: 0 };
   const { bytes, bytesAreEstimated } = bytesBehind(log, next);
@@ -66,7 +67,7 @@ async function timeOf(cluster: Cluster, place: RecordPlace, codecs: Codecs): Pro
 }
 
 export function bytesBehind(
-  { start: logStart, end, sizeBytes, tiers }: TopicLog,
+  { start: logStart, end, sizeBytes, tiers, gaps }: TopicLog,
   next: number,
 ): Pick<Lag, 'bytes' | 'bytesAreEstimated'> {
   if (next >= end) return { bytes: 0, bytesAreEstimated: false };
@@ -82,5 +83,6 @@ export function bytesBehind(
     return { bytes: Math.round(bytes), bytesAreEstimated: true };
   }
   if (next === start) return { bytes: sizeBytes, bytesAreEstimated: false };
-  return { bytes: Math.round((sizeBytes * (end - next)) / (end - start)), bytesAreEstimated: true };
+  const share = offsetsBetween(gaps, next, end) / Math.max(1, offsetsBetween(gaps, start, end));
+  return { bytes: Math.round(sizeBytes * share), bytesAreEstimated: true };
 }

@@ -6,13 +6,15 @@ import { ApiError } from '../../client/errors.ts';
 import { bucketTimesQuery } from '../../client/admin/bucket-times.ts';
 import { describeTiers, type PartitionTiers } from '../../client/admin/tiers.ts';
 import { logSizes } from '../../client/admin/log-sizes.ts';
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets.ts';
+import { earliestTimestamp, listEndsWithGaps, listOffsets } from '../../client/offsets.ts';
 import type { TopicRoute } from '../../client/route.ts';
+import type { OffsetGaps } from '../../common/protocol/history/offset-gaps.ts';
 
 export interface TopicLog extends LogEnds {
   /** Undefined if the leader does not return it. */
   readonly sizeBytes: number | undefined;
   readonly tiers?: PartitionTiers | undefined;
+  readonly gaps?: OffsetGaps | undefined;
 }
 
 export interface TopicView {
@@ -44,15 +46,16 @@ export class TopicLogs {
       .filter(({ leaderId }) => leaderId >= 0)
       .map(({ partition }) => partition);
     const starts = await listOffsets(cluster, { topic, partitions, timestamp: earliestTimestamp });
-    const ends = await listOffsets(cluster, { topic, partitions, timestamp: latestTimestamp });
+    const ends = await listEndsWithGaps(cluster, topic, partitions);
     const sizes = await logSizes(cluster, route, partitions);
     const leaders = route.partitions.map(({ partition, leaderId }) => ({ partition, leader: leaderId }));
     const tiers = await describeTiers(cluster, topic, leaders, bucketTimesQuery);
     const logs = new Map<number, TopicLog>();
-    for (const [partition, end] of ends) {
+    for (const [partition, { end, gaps }] of ends) {
       logs.set(partition, {
         start: starts.get(partition) ?? 0,
         end,
+        gaps,
         sizeBytes: sizes.get(partition),
         tiers: tiers.get(partition),
       });

@@ -47,7 +47,8 @@ function planText(before: MirrorView, warnings: readonly MirrorRemark[], isWide:
     `  - Records that only the source cluster has. ${amount}\n`,
     '  - Open transactions. They are aborted here, even if the source cluster has committed them.\n',
     '  - The latest offsets of groups. Consumers may get some records again.\n',
-    `  - New records, for a reader without a group, such as a Spark or Flink job. If it is beyond the copy, move it back to RESET-OFFSET in ${commandText('describe', name, '--partitions')}.\n`,
+    'Each partition then skips the offsets that the source cluster may have used, so that a Spark or Flink job misses no new record.\n',
+    "The gap is four times the estimate from the recent rate, and at least 10,000 offsets, unless the topic's caudal.offset.gap sets it.\n",
     remarksBlock('Warnings:', warnings, { isWide }),
     ...['group-not-copied', 'groups-may-skip']
       .filter((advised) => warnings.some(({ cause }) => cause === advised))

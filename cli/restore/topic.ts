@@ -28,6 +28,7 @@ import { table } from '../terminal/table.ts';
 import { ageText, choiceText, uncutRisk } from './point-text.ts';
 import type { AskedTime } from './point-time.ts';
 import { withProgress } from './progress.ts';
+import { listEndsWithGaps } from '../../client/offsets.ts';
 
 export interface RestoreTopicOptions {
   readonly point?: number;
@@ -114,13 +115,27 @@ function otherTopicText(name: string, { topicId, offsets, point, time }: PointRo
 
 const uncutNote = `The restored topic is not one cut, so it ${uncutRisk}. Either its point is none, or newer objects have extended it; --point restores a point without them.`;
 
-const readersNote =
-  'A reader without a group, such as a Spark or Flink job, skips new records if it is beyond END. Move it back before it runs again.';
+/** Returns the size of the offset gap of each partition that has one. The restore has succeeded, so a failure here only hides them. */
+async function gapSizesOf(cluster: Cluster, { name, source, partitions }: RestoredTopic): Promise<number[]> {
+  if (name !== source) return [];
+  const ends = await listEndsWithGaps(cluster, name, [...partitions.keys()]).catch((error: unknown) => {
+    if (!(error instanceof KafkaClientError)) throw error;
+  });
+  return [...(ends?.values() ?? [])].flatMap(
+    ({ gaps }) => gaps?.spans.map(({ from, end }) => end - from) ?? [],
+  );
+}
+
+const readersNote = (gapSizes: readonly number[]): string =>
+  gapSizes.length === 0
+    ? 'A reader without a group, such as a Spark or Flink job, skips new records if it is beyond END. Move it back before it runs again.'
+    : `Each partition skips at least ${countText(Math.min(...gapSizes))} offsets after END, so that a Spark or Flink job misses no new record.`;
 
 function resultText(
   restored: RestoredTopic,
   groups: readonly RestoredGroup[],
   otherTopics: readonly PointRow[],
+  gapSizes: readonly number[],
 ): string {
   const { name, source, point, timeMs, replicationFactor, wasFolding, partitions, missing } = restored;
   const rows = partitions.map((one) => [
@@ -139,7 +154,7 @@ function resultText(
           `Retention by time is paused, so that the restored records do not expire. To resume it, run:\n  ${resumeTopicCommand(name)}`,
         ]
       : []),
-    ...(name === source ? [readersNote] : []),
+    ...(name === source ? [readersNote(gapSizes)] : []),
     ...groups.map((group) => groupText(name, group)),
     ...otherTopics.map((other) => otherTopicText(source, other)),
   ];
@@ -207,6 +222,7 @@ async function restoreCommand(cluster: Cluster, topic: string, options: RestoreT
   if (!restored.isCut) printMessage(uncutNote);
   const groups = await groupsOf(cluster, restored);
   const otherTopics = await otherTopicsOf(cluster, restored);
+  const gapSizes = await gapSizesOf(cluster, restored);
   const { timeMs, partitions, ...rest } = restored;
   const value = {
     ...rest,
@@ -223,7 +239,7 @@ async function restoreCommand(cluster: Cluster, topic: string, options: RestoreT
     await render(options.output, {
       value,
       names: () => [restored.name],
-      text: () => resultText(restored, groups ?? [], otherTopics ?? []),
+      text: () => resultText(restored, groups ?? [], otherTopics ?? [], gapSizes),
     }),
   );
 }

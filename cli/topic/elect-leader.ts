@@ -109,6 +109,7 @@ const planHeadline = (topic: string, { partition, leader }: ElectionPlan): strin
 const planLines = (topic: string, plan: ElectionPlan): string[] => [
   planHeadline(topic, plan),
   ...planNotes(plan),
+  gapLine(plan.leader, 'with size'),
 ];
 
 const stoppedLine = (id: number): string =>
@@ -138,9 +139,16 @@ function plannedOutcome(topic: string, plan: ElectionPlan): ElectionOutcome {
     leaderEpoch: plan.leaderEpoch,
     sizeBytes: leader.sizeBytes,
   };
-  const facts = { partition, result: plannedResult(leader), notes: planNotes({ ...plan, candidates: [] }) };
+  const notes = [...planNotes({ ...plan, candidates: [] }), gapLine(leader)];
+  const facts = { partition, result: plannedResult(leader), notes };
   return { name: `${topic}-${partition}`, text: lines.join('\n'), value, ...facts };
 }
+
+/** A summary has one line for all partitions, whose sizes differ. */
+const gapLine = ({ gapOffsets }: Candidate, form?: 'with size'): string =>
+  gapOffsets === undefined
+    ? '  New records would get the lost offsets. A reader without a group, such as a Spark or Flink job, may skip them.'
+    : `  The log would skip ${form ? `about ${gapOffsets} ` : ''}offsets, so that no new record gets a lost one. The topic's caudal.offset.gap changes that.`;
 
 const tailLines = ({ broker, unprovenOffset }: Candidate): string[] =>
   unprovenOffset === undefined
@@ -238,6 +246,7 @@ function valueOf(
     partition,
     leader: leader.broker,
     endOffset: loss?.fromOffset ?? null,
+    gapOffsets: leader.gapOffsets ?? 0,
     mayLoseEarlierRecords: leader.mayHaveMissedLoss,
     candidates: candidates.map(({ broker, leaderEpoch, endOffset, sizeBytes, continuation }) => ({
       broker,

@@ -21,6 +21,7 @@ import {
   offsetFetchRequestGroup,
 } from '../../common/protocol/generated/offset-fetch.ts';
 import type { Connection } from '../connection.ts';
+import { gapsIn, gapsTagOf, noGaps, type OffsetGaps } from '../../common/protocol/history/offset-gaps.ts';
 
 /** Values by topic and partition. */
 export type ByPartition<T> = ReadonlyMap<string, ReadonlyMap<number, T>>;
@@ -29,6 +30,8 @@ export interface FoundOffset {
   /** -1 if no record is that late. */
   readonly offset: number;
   readonly timestamp: number;
+  /** Only with the end of a log that has any. */
+  readonly gaps?: OffsetGaps;
 }
 
 /** The versions of OffsetFetch that have several groups and the names of topics. */
@@ -46,13 +49,24 @@ export async function offsetsOn(
     name,
     partitions: numbers.map((partitionIndex) => listOffsetsRequestPartition({ partitionIndex, timestamp })),
   }));
-  const request = listOffsetsRequest({ replicaId: -1, topics, timeoutMs: 30_000 });
+  const request = listOffsetsRequest({
+    replicaId: -1,
+    topics,
+    timeoutMs: 30_000,
+    unknownTags: [gapsTagOf(noGaps)],
+  });
   const found = new Map<string, Map<number, FoundOffset>>();
   for (const topic of (await connection.request(listOffsetsApi, request)).topics) {
     const offsets = new Map<number, FoundOffset>();
-    for (const one of topic.partitions)
+    for (const one of topic.partitions) {
+      const gaps = gapsIn(one.unknownTags);
       if (one.errorCode === errorCode.NONE)
-        offsets.set(one.partitionIndex, { offset: one.offset, timestamp: Number(one.timestamp) });
+        offsets.set(one.partitionIndex, {
+          offset: one.offset,
+          timestamp: Number(one.timestamp),
+          ...(gaps && { gaps }),
+        });
+    }
     found.set(topic.name, offsets);
   }
   return found;

@@ -68,6 +68,7 @@ const readings: Readonly<Record<string, number>> = {
   'features/validation/finding-list.ts': 1,
   'host/coordinator/rebalance-history.ts': 2,
   'host/raft/quorum-status.ts': 1,
+  'host/replication/gaps/leader-gaps.ts': 1,
   'host/transactions/transaction-coordinator.ts': 1,
   'server/api/logs/list-offsets.ts': 1,
   'server/clients/client-page.ts': 1,

@@ -67,6 +67,7 @@ const classesInKafka = new Set(['authorizer.class.name']);
 const ownTopicConfigs = [
   'caudal.fold.grace.ms',
   'caudal.balance.enable',
+  'caudal.offset.gap',
   'caudal.ordering',
   'caudal.ordering.barrier',
   'caudal.ordering.outcome',
@@ -148,6 +149,7 @@ const ownBrokerConfigs = [
   'log.message.downconversion.enable',
   'log.flush.mode',
   'caudal.verification.trust.ms',
+  'caudal.log.offset.gap',
   'caudal.log.retention.paused',
   'caudal.scrub.bytes.per.second',
   'caudal.scrub.period.ms',

@@ -1,7 +1,7 @@
 // AlterPartition (KIP-497): the leader of a partition proposes a new ISR. Epochs reject proposals that are based on an old state.
 //
 // A proposal may end a reassignment. If the leader then is no replica any more, or is shutting down, another one is elected, and the
-// sender gets NEW_LEADER_ELECTED although the change was made.
+// sender gets NEW_LEADER_ELECTED although the change was made. A proposal may also have the offsets that the leader has chosen for a due gap.
 
 import { brokerId, type BrokerId } from '../../../common/base/brand.ts';
 import type { Decision } from '../../../common/base/machine.ts';
@@ -21,6 +21,7 @@ import type { PartitionImage } from '../metadata/partition-image.ts';
 import { storedTopic, type TopicImage } from '../metadata/topics.ts';
 import type { ControllerView } from './controller-view.ts';
 import { PartitionChanges } from './partition-changes.ts';
+import { gapsIn, withChosenGap } from '../../../common/protocol/history/offset-gaps.ts';
 
 /** Requests have version 3 or later, with a broker epoch for each member of the ISR. */
 export function decideIsrChange(
@@ -72,7 +73,9 @@ function changeIsr(
   const error = epochError(before, proposal, context) ?? isrError(before, proposal, context);
   if (error !== undefined) return refused(proposal, error);
   const isr = proposal.newIsrWithEpochs.map((member) => brokerId(member.brokerId));
+  const gap = gapsIn(proposal.unknownTags)?.spans[0];
   const after = changes.change(topic, partitionIndex, {
+    ...(gap && before.gaps?.due && { gaps: withChosenGap(before.gaps, gap) }),
     isr,
     hasRecovered: proposal.leaderRecoveryState === 0,
     unprovenOffset: reopenedOffsetIn(proposal.unknownTags),

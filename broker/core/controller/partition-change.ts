@@ -33,6 +33,7 @@ import {
   type PartitionImage,
 } from '../metadata/partition-image.ts';
 import { directoryOf } from './topics/placement.ts';
+import { type OffsetGaps, withDueGap } from '../../../common/protocol/history/offset-gaps.ts';
 
 export interface ExistingPartition {
   readonly topicId: TopicId;
@@ -70,6 +71,8 @@ export interface WantedChange {
   readonly lostReplica?: BrokerId;
   /** True: the present leader begins a new epoch. */
   readonly beginsEpoch?: boolean;
+  /** Replaces the offset gaps of the partition. */
+  readonly gaps?: OffsetGaps;
   /** The log directory where a broker keeps its replica. */
   readonly directory?: { readonly broker: BrokerId; readonly id: Uuid };
 }
@@ -82,6 +85,8 @@ export interface PartitionFacts {
   /** The `min.insync.replicas` of each broker, if it is known. Undefined if the topic has its own. */
   readonly minInsyncOfBrokers?: ReadonlyMap<BrokerId, number> | undefined;
   readonly answersInQuorum?: ((id: BrokerId) => boolean) | undefined;
+  /** True: the log continues after an offset gap if the election is unclean. */
+  readonly getsGap?: boolean;
   readonly config: Pick<TopicConfig, 'minInsyncReplicas' | 'uncleanLeaderElectionEnable' | 'flushMode'>;
 }
 
@@ -115,8 +120,11 @@ export function partitionChange(
   const isUnclean = led.leader !== noLeader && isr.length === 0 && !complete.includes(led.leader);
   const hasLostCache = complete.some((id) => id === wanted.uncleanStop) && !isDurable(wanted, facts);
   const loss = { leaderEpoch: before.leaderEpoch + 1, atMs: facts.now, offset: -1 };
+  const wantedGaps = wanted.gaps ?? before.gaps;
+  const gaps = isUnclean && facts.getsGap === true ? withDueGap(wantedGaps) : wantedGaps;
   const after = {
     ...led,
+    ...(gaps && { gaps }),
     ...notedTail(before, wanted),
     ...(wanted.isByClient === true && { assignedAtMs: Math.floor(facts.now) }),
     ...((isUnclean || hasLostCache) && { losses: withLoss(before.losses, loss) }),
@@ -319,7 +327,8 @@ function recordOf(
   const isRecoveryChange = after.leaderRecoveryState !== before.leaderRecoveryState;
   const isLoss = after.losses !== before.losses;
   const isAssigned = after.assignedAtMs !== before.assignedAtMs;
-  const isSame = Object.values(changes).every((change) => change === null);
+  const gaps = after.gaps === before.gaps ? undefined : after.gaps;
+  const isSame = gaps === undefined && Object.values(changes).every((change) => change === null);
   if (!isElection && !isRecoveryChange && !isLoss && !isAssigned && isSame) return undefined;
   return partitionChangeRecord({
     topicId,
@@ -327,7 +336,11 @@ function recordOf(
     ...changes,
     ...(isElection ? { leader: after.leader } : {}),
     ...(isRecoveryChange ? { leaderRecoveryState: after.leaderRecoveryState } : {}),
-    ...ownPartitionFields(isLoss ? after.losses : undefined, isAssigned ? after.assignedAtMs : undefined),
+    ...ownPartitionFields(
+      isLoss ? after.losses : undefined,
+      isAssigned ? after.assignedAtMs : undefined,
+      gaps,
+    ),
   });
 }
 

@@ -14,6 +14,7 @@ import { partitionChanged, type PartitionImage } from '../metadata/partition-ima
 import { storedTopics, type TopicImage } from '../metadata/topics.ts';
 import type { ControllerView } from './controller-view.ts';
 import { partitionChange, type WantedChange } from './partition-change.ts';
+import { getsGapAfterLoss } from '../metadata/offset-gap-rule.ts';
 
 export class PartitionChanges {
   readonly records: MetadataRecord[];
@@ -77,6 +78,7 @@ export class PartitionChanges {
       minInsyncOfBrokers: hasOwnMinimum ? undefined : this.#minInsyncOfBrokers,
       answersInQuorum: this.#answersInQuorum,
       now: this.#now,
+      getsGap: getsGapAfterLoss(topic, index, config),
       config: {
         minInsyncReplicas: config.minInsyncReplicas,
         flushMode: config.flushMode,

@@ -18,6 +18,7 @@ import {
 } from '../../../common/protocol/history/possible-losses.ts';
 import { numberIn, numberTag } from '../../../common/protocol/number-tag.ts';
 import type { UnknownTag } from '../../../common/protocol/reader.ts';
+import { gapsIn, gapsTagOf, type OffsetGaps } from '../../../common/protocol/history/offset-gaps.ts';
 
 /** The partition has no leader. */
 export const noLeader: BrokerId = -1 as BrokerId;
@@ -46,16 +47,20 @@ export interface PartitionImage {
   readonly losses?: readonly PossibleLoss[];
   /** The controller's wall time at which a client last chose the replicas. Missing if only the cluster has chosen them. */
   readonly assignedAtMs?: number;
+  /** Missing if the log has never had to skip offsets. */
+  readonly gaps?: OffsetGaps;
 }
 
 /** The tagged fields of a PartitionRecord or PartitionChangeRecord that Kafka does not have, in the order of their tags. */
 export function ownPartitionFields(
   losses: PartitionImage['losses'],
   assignedAtMs: number | undefined,
+  gaps: OffsetGaps | undefined,
 ): { unknownTags?: UnknownTag[] } {
-  const fields = lossesFields(losses);
-  if (assignedAtMs === undefined) return fields;
-  return { unknownTags: [...(fields.unknownTags ?? []), numberTag(assignedAtTag, assignedAtMs)] };
+  const unknownTags = lossesFields(losses).unknownTags ?? [];
+  if (assignedAtMs !== undefined) unknownTags.push(numberTag(assignedAtTag, assignedAtMs));
+  if (gaps !== undefined) unknownTags.push(gapsTagOf(gaps));
+  return unknownTags.length === 0 ? {} : { unknownTags };
 }
 
 export const assignedByClient = (partitions: readonly PartitionImage[], now: number): PartitionImage[] =>
@@ -73,6 +78,7 @@ const brokersOrNone = (ids: readonly number[] | null): readonly BrokerId[] =>
 export function partitionFromRecord(record: PartitionRecord): PartitionImage {
   const losses = lossesIn(record.unknownTags);
   const assignedAtMs = numberIn(record.unknownTags, assignedAtTag);
+  const gaps = gapsIn(record.unknownTags);
   return {
     replicas: brokers(record.replicas),
     directories: record.directories,
@@ -87,6 +93,7 @@ export function partitionFromRecord(record: PartitionRecord): PartitionImage {
     leaderRecoveryState: record.leaderRecoveryState,
     ...(losses && { losses }),
     ...(assignedAtMs !== undefined && { assignedAtMs }),
+    ...(gaps && { gaps }),
   };
 }
 
@@ -94,6 +101,7 @@ export function partitionChanged(before: PartitionImage, record: PartitionChange
   const isElection = record.leader !== leaderUnchanged;
   const losses = lossesIn(record.unknownTags) ?? before.losses;
   const assignedAtMs = numberIn(record.unknownTags, assignedAtTag) ?? before.assignedAtMs;
+  const gaps = gapsIn(record.unknownTags) ?? before.gaps;
   return {
     replicas: record.replicas === null ? before.replicas : brokers(record.replicas),
     directories: record.directories ?? before.directories,
@@ -116,6 +124,7 @@ export function partitionChanged(before: PartitionImage, record: PartitionChange
         : record.leaderRecoveryState,
     ...(losses && { losses }),
     ...(assignedAtMs !== undefined && { assignedAtMs }),
+    ...(gaps && { gaps }),
   };
 }
 
@@ -178,7 +187,7 @@ export function recordOfPartition(
     leaderEpoch: image.leaderEpoch,
     partitionEpoch: image.partitionEpoch,
     leaderRecoveryState: image.leaderRecoveryState,
-    ...ownPartitionFields(image.losses, image.assignedAtMs),
+    ...ownPartitionFields(image.losses, image.assignedAtMs, image.gaps),
   };
 }
 

@@ -13,6 +13,7 @@ import {
   describeBacklogsResponseBacklog as backlog,
 } from '../../../common/protocol/generated/describe-backlogs.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
+import { offsetsBetween, withoutOuterGaps } from '../../../common/protocol/history/offset-gaps.ts';
 
 async function backlogAt(
   { replicas, readPath, sparseTimes, clock }: ReaderDependencies,
@@ -22,8 +23,8 @@ async function backlogAt(
   if ('errorCode' in leader) return backlog({ errorCode: leader.errorCode });
   const { log } = leader.stored;
   const { logStartOffset } = log;
-  const next = Math.max(offset, logStartOffset);
-  const end = leader.highWatermark;
+  const { gaps } = leader;
+  const { from: next, end } = withoutOuterGaps(gaps, Math.max(offset, logStartOffset), leader.highWatermark);
   if (next >= end) return backlog();
   // An estimate of the time at which the first unread record was written.
   const written = sparseTimes.timeOf(log, next) ?? evenlyWrittenAt(log, next);
@@ -35,7 +36,7 @@ async function backlogAt(
     end - next > markersMax
       ? end
       : (rememberedDataEnd(log, next, end) ?? (await readDataEnd(readPath, log, next, end)));
-  return backlog({ records: dataEnd - next, bytes, ageMs });
+  return backlog({ records: offsetsBetween(gaps, next, dataEnd), bytes, ageMs });
 }
 
 function storageError(error: unknown): DescribeBacklogsResponseBacklog {

@@ -11,6 +11,7 @@ import type { PartitionsPart } from '../../parts/partitions.ts';
 import type { ProtectionPart } from './part.ts';
 import { onEachNewLeader } from '../../parts/new-leaders.ts';
 import type { ShareGroupsPart } from '../share-groups/part.ts';
+import { withoutOuterGaps } from '../../../common/protocol/history/offset-gaps.ts';
 
 export function groupsAheadPart(
   { ports, tasks, image }: BrokerContext,
@@ -33,7 +34,7 @@ export function groupsAheadPart(
       groupsAhead.check(topic.id, {
         partition: leader.partition,
         // The tail has the records that only this election commits. A group beyond its start counts as ahead too.
-        endOffset: leader.unnotedTail?.offset ?? log.logEndOffset,
+        endOffset: leader.unnotedTail?.offset ?? withoutOuterGaps(leader.gaps, 0, log.logEndOffset).end,
         openOffset: leader.firstInheritedTransaction,
       });
   };

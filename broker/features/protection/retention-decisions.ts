@@ -28,6 +28,7 @@ import type { ExpiryAnnouncer } from './expiry-announcer.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { type HoldWarning, RetentionHolds } from './retention-holds.ts';
 import { expiryVerdict, holdLimits } from './rules/expiry-rules.ts';
+import { withoutOuterGaps } from '../../../common/protocol/history/offset-gaps.ts';
 
 interface Due {
   readonly topic: HostedTopic;
@@ -158,10 +159,11 @@ export class RetentionDecisions {
       const { nextBaseOffset: endOffset, firstTimestamp = -1, maxTimestamp = -1 } = segment;
       const startOffset = Math.max(segment.baseOffset, facts.logStartOffset);
       if (startOffset >= endOffset) continue;
-      // The end without the transaction markers that follow the last record. A group need not read those.
+      // The end without the offset gap and the transaction markers that follow the last record. A group need not read those.
+      const { end } = withoutOuterGaps(topic.image.partitions[partition]?.gaps, startOffset, endOffset);
       const dataEndOffset =
         segment.dataEndOffset === undefined
-          ? await readDataEnd(readPath, stored.log, Math.max(startOffset, endOffset - markersMax), endOffset)
+          ? await readDataEnd(readPath, stored.log, Math.max(startOffset, end - markersMax), end)
           : Math.max(startOffset, segment.dataEndOffset);
       if (index >= beyondHoldCount && heldFrom < dataEndOffset) break;
       assert(

@@ -164,6 +164,7 @@ export class LogComparer {
       const answer = await calls.askOther(broker, describeReplicaApi, {
         topic: topic.name,
         partition: index,
+        plansGap: false,
       });
       if (answer === undefined) silent.add(broker);
       if (answer?.errorCode === errorCode.KAFKA_STORAGE_ERROR) return nothingOn(broker);

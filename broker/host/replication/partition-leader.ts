@@ -38,6 +38,7 @@ import { notedTails, type UnprovenTail } from './unproven-tail.ts';
 import type { UnknownTag } from '../../../common/protocol/reader.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { LeaderRules, RuledLeader } from './partition-rules.ts';
+import { offsetsBetween } from '../../../common/protocol/history/offset-gaps.ts';
 
 /** Proposes changed ISRs to the controller. */
 export interface IsrProposals {
@@ -161,6 +162,10 @@ export class PartitionLeader implements RuledLeader {
     return this.#image.losses ?? [];
   }
 
+  get gaps(): PartitionImage['gaps'] {
+    return this.#image.gaps;
+  }
+
   /** Those of all unclean elections (`unproven-tail.ts`). */
   get unprovenTails(): UnprovenTail[] {
     return notedTails(this.losses).concat(this.#ownTail ?? []);
@@ -217,7 +222,7 @@ export class PartitionLeader implements RuledLeader {
 
   /** True if the last record of the log is of this leader epoch. */
   get hasAppended(): boolean {
-    return this.stored.log.logEndOffset > this.#epochStart;
+    return offsetsBetween(this.gaps, this.#epochStart, this.stored.log.logEndOffset) > 0;
   }
 
   /** False once the epoch has ended or the disk has failed. */

@@ -81,6 +81,8 @@ interface ReplicaRules {
    * repeated, so the work may fail.
    */
   pendingTruncation(replica: RuledReplica, topic: TopicImage): (() => Promise<void>) | undefined;
+  /** Returns the work that the replica must do before it leads. Afterwards the question is repeated. */
+  workBeforeLeading(replica: RuledReplica, topic: RuledTopic): (() => Promise<void>) | undefined;
   /** True while a cut is planned or due. Compaction and the local start wait, or the cut could empty the log. */
   awaitsCut(replica: RuledReplica, topic: TopicImage): boolean;
   /** The local start must not pass this offset, also if the disk fills. */
@@ -108,6 +110,7 @@ export const plainRules: PartitionRules = {
   removedPartitionReason: () => 'topic-deleted',
   followedStartReason: () => 'leader-start',
   pendingTruncation: () => undefined,
+  workBeforeLeading: () => undefined,
   awaitsCut: () => false,
   localStartMax: () => Infinity,
   layoutTags: () => undefined,

@@ -12,12 +12,12 @@ import type { ReplicationWindow } from './append/replication-window.ts';
 import type { FollowerFetchers } from './follower/follower-fetchers.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import type { FollowerContext } from './follower/partition-follower.ts';
-import type { ConfiguredTopic, FollowerWatch, IsrProposals, LeaderContext } from './partition-leader.ts';
+import type { FollowerWatch, IsrProposals, LeaderContext } from './partition-leader.ts';
 import type { Replica } from './replica.ts';
 import { removedLogReason } from './replica-removals.ts';
 import { StaleLogs } from './stale-logs.ts';
 import type { Tiering } from './tiering.ts';
-import type { PartitionRules } from './partition-rules.ts';
+import type { PartitionRules, RuledTopic } from './partition-rules.ts';
 
 /** The parts that connect leaders and followers with other brokers. */
 export interface RolePeers {
@@ -59,7 +59,7 @@ const noProposals: IsrProposals = {
 const beginsUncleanly = ({ leader }: Replica, image: PartitionImage): boolean =>
   image.leaderRecoveryState === 1 && leader?.leaderEpoch !== image.leaderEpoch;
 
-/** Runs work that shortens the log. The replica has no role until its end. */
+/** Runs work that shortens the log, or that must come before a role. The replica has no role until its end. */
 function shorten(replica: Replica, work: () => Promise<void>): void {
   replica.resign();
   if (replica.isRewriting || replica.offline || replica.stored.log.closed) return;
@@ -100,10 +100,10 @@ export class ReplicaRoles {
   }
 
   /** Gives the replica its role. A leader keeps `topic`, to read later changes of it. */
-  apply(replica: Replica, topic: ConfiguredTopic): void {
+  apply(replica: Replica, topic: RuledTopic): void {
     const image = topic.image.partitions[replica.partition]!;
     if (replica.successorOf(image) !== undefined) return this.end(replica);
-    const { brokerId, store, peers } = this.#options;
+    const { brokerId, peers } = this.#options;
     const { follower } = replica;
     const rules = this.#options.rules();
     const cut = rules.pendingTruncation(replica, topic.image);
@@ -126,20 +126,24 @@ export class ReplicaRoles {
     } else if (replica.isRewriting || this.#awaitsBucket(replica, image)) replica.resign();
     else if (hasMissedDeletion)
       this.#deleteBefore(replica, start, removedLogReason(replica, topic.image, rules));
-    else {
-      if (replica.stored.isCopying || replica.stored.acksAfter === 'checkpoint')
-        store.endCopy(replica.stored);
-      const isUnclean = beginsUncleanly(replica, image);
-      if (isUnclean) this.#warnOfUncleanElection(replica.stored);
-      const leader = replica.lead(image, topic, this.#leaderContext);
-      rules.prepareLog(leader);
-      leader.onProgress();
-      // Otherwise a partition without followers would count as recovering for ever, and wait for the bucket after each start.
-      if (isUnclean && (peers === undefined || this.#options.tiering() !== undefined))
-        leader.reportRecovery();
-      else if (leader.unnotedTail !== undefined) leader.reportRecovery();
-    }
+    else this.#lead(replica, topic, image);
     if (follower?.hasEnded === true) peers?.fetchers.stop(follower);
+  }
+
+  #lead(replica: Replica, topic: RuledTopic, image: PartitionImage): void {
+    const { store, peers } = this.#options;
+    const rules = this.#options.rules();
+    const work = rules.workBeforeLeading(replica, topic);
+    if (work !== undefined) return shorten(replica, work);
+    if (replica.stored.isCopying || replica.stored.acksAfter === 'checkpoint') store.endCopy(replica.stored);
+    const isUnclean = beginsUncleanly(replica, image);
+    if (isUnclean) this.#warnOfUncleanElection(replica.stored);
+    const leader = replica.lead(image, topic, this.#leaderContext);
+    rules.prepareLog(leader);
+    leader.onProgress();
+    // Otherwise a partition without followers would count as recovering for ever, and wait for the bucket after each start.
+    if (isUnclean && (peers === undefined || this.#options.tiering() !== undefined)) leader.reportRecovery();
+    else if (leader.unnotedTail !== undefined) leader.reportRecovery();
   }
 
   #awaitsBucket(replica: Replica, image: PartitionImage): boolean {
@@ -148,7 +152,7 @@ export class ReplicaRoles {
   }
 
   /** Empties the log, which then continues at the first offset of its partition. */
-  #skipToStart(topic: ConfiguredTopic, replica: Replica, reason: RemovalReason): void {
+  #skipToStart(topic: RuledTopic, replica: Replica, reason: RemovalReason): void {
     const start = this.#options.rules().firstOffset(topic.image, replica.partition) as Offset;
     this.#moveStart(replica, () => this.#options.store.truncator.restartAt(replica.stored, start, reason));
   }

@@ -7,6 +7,7 @@ import {
   batchBytes,
   batchLastOffset,
   batchProducerId,
+  batchRecordsCount,
   isControlBatch,
 } from '../../../common/protocol/record-batch.ts';
 import { abortedIn } from './aborted-lookup.ts';
@@ -55,7 +56,7 @@ export function awaitsListing(log: PartitionLog, from: number): boolean {
   return estimates !== undefined && estimates.dataEnd(from, log.localStartOffset) === undefined;
 }
 
-/** Returns the first offset from `from` on that is neither a marker nor aborted. Offsets from `limit` on count as data. */
+/** Returns the first offset from `from` on that is not a marker, aborted, or in an empty batch. Offsets from `limit` on count as data. */
 export async function readDataStart(
   reader: ColdReader,
   log: PartitionLog,
@@ -85,6 +86,7 @@ export async function findDataStart(
       const producerId = batchProducerId(bytes, at);
       const isSkipped =
         isControlBatch(bytes, at) ||
+        batchRecordsCount(bytes, at) === 0 ||
         overlapping(aborted, first, next).some((one) => one.producerId === producerId);
       start = Math.max(start, isSkipped ? next : first);
       skippedBytes += batchBytes(bytes, at);

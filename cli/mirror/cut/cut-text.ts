@@ -55,7 +55,7 @@ const groupsLine = ({ topic, groupIds }: AffectedGroups, isWide: boolean): strin
   'A group that the source cluster lacks then starts where its auto.offset.reset says.\n';
 
 const readersLine =
-  'A reader without a group, such as a Spark or Flink job, skips records if it is beyond a cut. Stop it, and move it back to the cut.\n';
+  'A reader without a group, such as a Spark or Flink job, skips records if it is beyond a cut and beyond the offset gap of the failover. Stop such a reader, and move it back to the cut.\n';
 
 const keptLine = (keptFor: string | undefined): string =>
   keptFor === undefined

@@ -29,6 +29,8 @@ export interface Candidate {
   readonly unprovenOffset?: number;
   /** The first record of the transactions that are open at its first lost offset. */
   readonly reopenedOffset?: number;
+  /** The estimated number of offsets that its log would skip. Missing if it would skip none. */
+  readonly gapOffsets?: number;
 }
 
 /** The last leader epoch and the end offset that the partition would have under this leader. */
@@ -79,16 +81,27 @@ async function candidateOn(
       mayHaveMissedLoss: false,
     };
   }
-  const response = await connection.request(describeReplicaApi, { topic, partition });
+  const response = await connection.request(describeReplicaApi, { topic, partition, plansGap: true });
   if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, `broker ${broker}`);
   const { leaderEpoch, endOffset, sizeBytes } = response;
   const continuation = await continuationOn(cluster, broker, topic, partition);
   const reach = continuation.kind === 'after-objects' ? continuation : response;
   const mayHaveMissedLoss = reach.endOffset > 0 && reach.leaderEpoch < response.uncheckedLossEpoch;
-  const { unprovenOffset, reopenedOffset } = response;
+  const { unprovenOffset, reopenedOffset, gapOffsets } = response;
+  const gap = gapOffsets > 0 && { gapOffsets };
   const tail = unprovenOffset >= 0 && continuation.kind !== 'after-objects' && { unprovenOffset };
   const open = reopenedOffset >= 0 && continuation.kind !== 'after-objects' && { reopenedOffset };
-  return { broker, leaderEpoch, endOffset, sizeBytes, continuation, mayHaveMissedLoss, ...tail, ...open };
+  return {
+    broker,
+    leaderEpoch,
+    endOffset,
+    sizeBytes,
+    continuation,
+    mayHaveMissedLoss,
+    ...tail,
+    ...open,
+    ...gap,
+  };
 }
 
 /** Returns the running replicas, the best one first. Rejects with a KafkaClientError if one of them does not respond. */

@@ -8,26 +8,35 @@ import type { Writer } from '../writer.ts';
 export interface DescribeReplicaRequest {
   topic: string;
   partition: number;
+  /** Asks for gapOffsets, which needs a few reads. */
+  plansGap: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function describeReplicaRequest(fields: Partial<DescribeReplicaRequest> = {}): DescribeReplicaRequest {
-  return { topic: '', partition: 0, ...fields };
+  return { topic: '', partition: 0, plansGap: false, ...fields };
 }
 
 export function readDescribeReplicaRequest(reader: Reader, _version: number): DescribeReplicaRequest {
   const topic: string = reader.compactString();
   const partition: number = reader.int32();
+  let plansGap: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        plansGap = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeReplicaRequest = { topic, partition };
+  const value: DescribeReplicaRequest = { topic, partition, plansGap };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -36,8 +45,16 @@ export function writeDescribeReplicaRequest(writer: Writer, value: DescribeRepli
   writer.compactString(value.topic);
   writer.int32(value.partition);
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.plansGap !== false;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = 0;
+    if (has0) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 0);
+      const tagged = writer.beginTag();
+      tagged.bool(value.plansGap);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
@@ -55,11 +72,13 @@ export interface DescribeReplicaResponse {
   unprovenOffset: number;
   /** Begins the oldest transaction that is open at unprovenOffset, or else at endOffset; -1: none. */
   reopenedOffset: number;
+  /** The estimated size of the offset gap after an unclean election of this replica. */
+  gapOffsets: number;
   unknownTags?: UnknownTag[];
 }
 
 export function describeReplicaResponse(fields: Partial<DescribeReplicaResponse> = {}): DescribeReplicaResponse {
-  return { errorCode: 0, leaderEpoch: -1, endOffset: 0, sizeBytes: 0, uncheckedLossEpoch: -1, unprovenOffset: -1, reopenedOffset: -1, ...fields };
+  return { errorCode: 0, leaderEpoch: -1, endOffset: 0, sizeBytes: 0, uncheckedLossEpoch: -1, unprovenOffset: -1, reopenedOffset: -1, gapOffsets: 0, ...fields };
 }
 
 export function readDescribeReplicaResponse(reader: Reader, _version: number): DescribeReplicaResponse {
@@ -70,6 +89,7 @@ export function readDescribeReplicaResponse(reader: Reader, _version: number): D
   let uncheckedLossEpoch: number = -1;
   let unprovenOffset: number = -1;
   let reopenedOffset: number = -1;
+  let gapOffsets: number = 0;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -93,11 +113,17 @@ export function readDescribeReplicaResponse(reader: Reader, _version: number): D
         reader.endTag(outer);
         continue;
       }
+      if (tag === 3) {
+        const outer = reader.beginTag(size);
+        gapOffsets = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeReplicaResponse = { errorCode, leaderEpoch, endOffset, sizeBytes, uncheckedLossEpoch, unprovenOffset, reopenedOffset };
+  const value: DescribeReplicaResponse = { errorCode, leaderEpoch, endOffset, sizeBytes, uncheckedLossEpoch, unprovenOffset, reopenedOffset, gapOffsets };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -111,7 +137,8 @@ export function writeDescribeReplicaResponse(writer: Writer, value: DescribeRepl
     const has0 = value.uncheckedLossEpoch !== -1;
     const has1 = value.unprovenOffset !== -1;
     const has2 = value.reopenedOffset !== -1;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has3 = value.gapOffsets !== 0;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
@@ -130,6 +157,12 @@ export function writeDescribeReplicaResponse(writer: Writer, value: DescribeRepl
       const tagged = writer.beginTag();
       tagged.int64(value.reopenedOffset);
       writer.endTag(2, tagged);
+    }
+    if (has3) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 3);
+      const tagged = writer.beginTag();
+      tagged.int64(value.gapOffsets);
+      writer.endTag(3, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

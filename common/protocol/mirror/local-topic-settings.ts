@@ -5,6 +5,7 @@
 
 const localSettings: ReadonlySet<string> = new Set([
   'caudal.balance.enable',
+  'caudal.offset.gap',
   'caudal.ordering.barrier',
   'caudal.ordering.outcome',
   'caudal.owner',

@@ -17,6 +17,7 @@ import {
   sumOf,
 } from './snapshot.ts';
 import type { BrokerAnswer, SurveyResults } from './survey.ts';
+import { offsetsBetween } from '../../../common/protocol/history/offset-gaps.ts';
 
 export interface SnapshotSources {
   readonly atMs: number;
@@ -100,7 +101,7 @@ function topicsOf({ metadata, rates }: SnapshotSources, answered: Answered): Map
         const last = answered.get(leader);
         // The last answer of a slow broker may be about an earlier topic of this name.
         const answer = last?.topicIds.get(name) === topicId ? last : undefined;
-        const end = answer?.ends.get(name)?.get(partition)?.offset;
+        const { offset: end, gaps } = answer?.ends.get(name)?.get(partition) ?? {};
         return {
           partition,
           leader,
@@ -109,9 +110,13 @@ function topicsOf({ metadata, rates }: SnapshotSources, answered: Answered): Map
           isr: isrNodes,
           start: answer?.starts.get(name)?.get(partition)?.offset,
           end,
+          ...(gaps && { gaps }),
           sizeBytes: sizes.get(topicId)?.[partition],
           tiers: answer?.tiers.get(name)?.get(partition),
-          rate: end === undefined ? undefined : rates.update(topicId, partition, { atMs: answer!.atMs, end }),
+          rate:
+            end === undefined
+              ? undefined
+              : rates.update(topicId, partition, { atMs: answer!.atMs, end }, gaps),
         };
       })
       .sort((left, right) => left.partition - right.partition);
@@ -134,10 +139,10 @@ function groupsOf(
   topics: ReadonlyMap<string, SampledTopic>,
 ): Map<string, SampledGroup> {
   const lagOf = (groupId: string, topic: SampledTopic, partition: number, committed: number) => {
-    const { start, end } = topic.partitions[partition] ?? {};
+    const { start, end, gaps } = topic.partitions[partition] ?? {};
     if (start === undefined || end === undefined) return { lag: undefined, lagMs: undefined };
     const offset = Math.max(start, committed);
-    const lag = Math.max(0, end - offset);
+    const lag = Math.max(0, offsetsBetween(gaps, offset, end));
     if (lag === 0) return { lag, lagMs: 0 };
     const writtenMs = rates.writtenAtMs(topic.topicId, partition, offset, { atMs, end });
     const lagMs =

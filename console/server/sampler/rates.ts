@@ -1,4 +1,5 @@
 /** The rate of each partition, from two earlier readings of its end offset. */
+import { type OffsetGaps, offsetsBetween } from '../../../common/protocol/history/offset-gaps.ts';
 
 /** A new reading is kept once in this time. So a rate covers between one and two windows. */
 const windowMs = 15_000;
@@ -17,7 +18,7 @@ export class Rates {
    * Takes a reading, and returns the rate in offsets per second. The rate is undefined for the first reading, and after the log was
    * truncated.
    */
-  update(topicId: string, partition: number, now: EndReading): number | undefined {
+  update(topicId: string, partition: number, now: EndReading, gaps?: OffsetGaps): number | undefined {
     const readings = this.#readings.get(topicId) ?? [];
     this.#readings.set(topicId, readings);
     let pair = readings[partition];
@@ -25,7 +26,7 @@ export class Rates {
     else if (now.atMs - pair[1].atMs >= windowMs) pair = [pair[1], now];
     readings[partition] = pair;
     const spanMs = now.atMs - pair[0].atMs;
-    return spanMs < windowMsMin ? undefined : (1000 * (now.end - pair[0].end)) / spanMs;
+    return spanMs < windowMsMin ? undefined : (1000 * offsetsBetween(gaps, pair[0].end, now.end)) / spanMs;
   }
 
   /** Estimates when `offset` was written, if that was after the older reading. */

@@ -2,6 +2,7 @@
 import type { PartitionTiers } from '../../../client/admin/tiers.ts';
 import type { ShareBacklog } from '../../../client/share/share-backlog.ts';
 import type { Long } from '../../../common/base/long.ts';
+import type { OffsetGaps } from '../../../common/protocol/history/offset-gaps.ts';
 
 export interface SampledDisk {
   readonly path: string;
@@ -30,6 +31,7 @@ export interface SampledPartition {
   readonly isr: readonly number[];
   readonly start: number | undefined;
   readonly end: number | undefined;
+  readonly gaps?: OffsetGaps | undefined;
   /** The size of the largest replica. */
   readonly sizeBytes: number | undefined;
   /** Where the records are stored. Only a partition that is tiered, or that still has objects in the bucket, has this field. */

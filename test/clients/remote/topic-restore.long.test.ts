@@ -186,7 +186,7 @@ suite('the restore of one topic', { skip }, () => {
     const transaction = await producer.transaction();
     await transaction.send({ topic, messages: [{ value: 'd' }] });
     await transaction.commit();
-    await eventually(async () => assert.deepEqual(await readByAlice(topic), [...records, '8 d']));
+    await eventually(async () => assert.deepEqual(await readByAlice(topic), [...records, '10008 d']));
     const again = await caudalRestore(`topic ${topic}`);
     assert.equal(again.code, 1);
     assert.match(

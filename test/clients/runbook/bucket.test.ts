@@ -296,6 +296,8 @@ scenario(
         'log.retention.check.interval.ms': '500',
         'offsets.topic.num.partitions': '1',
         'caudal.remote.heartbeat.ms': '500',
+        // The bystanders must end at the same offsets after the restore of the cluster.
+        'caudal.log.offset.gap': '0',
         ...bucket.settings,
       },
       program: inImage(),

@@ -93,7 +93,7 @@ scenario('A mirror', async (page, context) => {
 
   await source.stop();
   await run('caudal mirror stop NAME --yes');
-  // The reset marker has the offset after the copied records.
-  assert.equal(await here.append('orders', numberedRecords(3, 4)), 4);
+  // The reset marker has the offset after the copied records, and the smallest offset gap follows.
+  assert.equal(await here.append('orders', numberedRecords(3, 4)), 10_004);
   await checkBystanders();
 });

@@ -40,6 +40,8 @@ async function startSide() {
   };
 }
 
+/** The offsets that the failover skips. */
+const gap = 10_000;
 const first = await startSide();
 const standby = await startSide();
 
@@ -86,7 +88,7 @@ test('a failback exports the records that the standby lacks, and both clusters r
     files: [file],
   });
   assert.match(await first.run(start), /has no topic to fail back/);
-  await first.untilCopied('back', 3);
+  await first.untilCopied('back', gap + 3);
   await first.run('mirror promote back --wait 5m --yes');
   assert.match(
     await first.run(`compare ${standby.address} ${first.address} --all`),
@@ -97,7 +99,7 @@ test('a failback exports the records that the standby lacks, and both clusters r
   await first.run('produce orders --format json --keep-partition', readFileSync(file, 'utf8'));
 
   assert.match(await standby.run('mirror start dr --yes'), /No record is cut/);
-  await standby.untilCopied('dr', 7);
+  await standby.untilCopied('dr', gap + 7);
   assert.match(
     await first.run(`compare ${first.address} ${standby.address} --all`),
     /The clusters are equal/,

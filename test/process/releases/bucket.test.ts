@@ -45,7 +45,12 @@ interface Site {
   readonly access: string;
 }
 
-async function newSite(context: TestContext, { program }: Build, copied?: Site): Promise<Site> {
+async function newSite(
+  context: TestContext,
+  { program }: Build,
+  copied?: Site,
+  settings = {},
+): Promise<Site> {
   const bucket = await StrictS3.start(context, {});
   for (const [key, bytes] of copied?.bucket.objects ?? []) bucket.objects.set(key, bytes);
   const folder = await temporaryFolder('keys');
@@ -56,6 +61,7 @@ async function newSite(context: TestContext, { program }: Build, copied?: Site):
     args: ['--node-id', '1'],
     settings: {
       ...quickSettings,
+      ...settings,
       'share.coordinator.state.topic.num.partitions': '1',
       'log.retention.check.interval.ms': '300',
       'caudal.topic.undelete.ms': '3600000',
@@ -162,7 +168,8 @@ for (const release of releasesWith('command caudal restore run')) {
     const state = await stateOf(first);
     await first.broker.kill();
 
-    const restored = await newSite(context, today, first);
+    // Without an offset gap, the restored logs end exactly where those of the release do.
+    const restored = await newSite(context, today, first, { 'caudal.log.offset.gap': '0' });
     const byRelease = await newSite(context, old, first);
     await mustHold(title, async () => {
       const [before, now] = await Promise.all(

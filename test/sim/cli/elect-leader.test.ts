@@ -173,7 +173,10 @@ test('the text for many partitions is a summary, and the other forms have each p
     cluster.machines[0]!.replaceDisk();
     await cluster.start([1]);
     await cluster.world.sleep(5_000);
-    assert.match(await print('text'), /^Partitions 0-10, 12: broker 1 would lead, .*\nAdd -o wide .*\n$/m);
+    assert.match(
+      await print('text'),
+      /^Partitions 0-10, 12: broker 1 would lead, .*\nPartitions 0-10, 12: New records would .*\nAdd -o wide .*\n$/m,
+    );
     assert.equal((await print('wide')).match(/To accept this loss/g)?.length, 12);
     assert.equal((await print('json')).match(/"elected": false/g)?.length, 12);
     assert.match(

@@ -2,6 +2,7 @@
 import type { PlantedBug } from '../../support/mutation/planted-bug.ts';
 import { bucketBugs } from './bucket-bugs.ts';
 import { excuseBugs } from './excuse-bugs.ts';
+import { gapBugs } from './gap-bugs.ts';
 import { lastCopyBugs } from './last-copy-bugs.ts';
 import { mirrorBugs } from './mirror-bugs.ts';
 import { oldClientBugs } from './old-client-bugs.ts';
@@ -15,6 +16,7 @@ export const mutants: readonly PlantedBug[] = [
   ...queueBugs,
   ...recoveryBugs,
   ...cutBugs,
+  ...gapBugs,
   ...oldClientBugs,
   ...registryBugs,
   ...mirrorBugs,

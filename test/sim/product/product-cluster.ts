@@ -4,7 +4,7 @@ import { createTopics } from '../../../client/admin/admin.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { Cluster } from '../../../client/cluster.ts';
 import { FaultyCluster, orders } from '../cluster/faulty-cluster.ts';
-import { brokerPort } from '../world/sim-broker.ts';
+import { brokerPort, withOffsetGaps } from '../world/sim-broker.ts';
 import { SimBucket } from '../world/sim-bucket.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
 import type { SimServer } from '../world/sim-server.ts';
@@ -15,6 +15,7 @@ import type { Account } from './account/account.ts';
 import type { FullDisks } from './account/full-disks.ts';
 import type { Desk } from './admin/desk.ts';
 import { compactedTopic, tidyUp } from './admin/topic-lives.ts';
+import { CheckpointedReader } from './clients/checkpointed-reader.ts';
 import { ReadingGroup } from './clients/reading-group.ts';
 import type { SentValues } from './clients/sent-values.ts';
 import { Traffic } from './clients/traffic.ts';
@@ -49,6 +50,7 @@ function settingsOf({ features, faults, actions, hasFewCopies }: Setup): string[
     ...(features.has('written once') ? ['log.wal.bypass.bytes=100'] : []),
     ...(features.has('undelete') ? ['caudal.topic.undelete.ms=3600000'] : []),
     ...(features.has('balance') ? ['caudal.balance.delay.ms=1000'] : []),
+    ...(features.has('offset gaps') ? [withOffsetGaps] : []),
     ...(features.has('no demotions') ? ['caudal.health.enable=false'] : []),
     ...(features.has('frequent points') ? ['caudal.remote.interval.ms=5000'] : []),
     ...(features.has(recoveryWindow) ? [`caudal.remote.recovery.window.ms=${recoveryWindowMs}`] : []),
@@ -97,6 +99,7 @@ export class ProductCluster extends FaultyCluster implements Fixture {
   preparedAtMs = 0;
   requestedPoint: Fixture['requestedPoint'] = { atMs: 0, number: Infinity };
   readonly traffic: Traffic;
+  readonly job: CheckpointedReader = new CheckpointedReader(this);
   /** Undefined in a run without a schema registry, and before its topic exists. */
   #registry: Registry | undefined;
   /** Each entry has the addresses of a follower and of its leader. */
@@ -263,6 +266,7 @@ export class ProductCluster extends FaultyCluster implements Fixture {
     queue?.begin();
     queue?.startWorkers();
     group.start();
+    this.job.start();
     this.traffic.start();
     this.#registry?.start();
     await this.world.sleep(3_000);
@@ -278,6 +282,7 @@ export class ProductCluster extends FaultyCluster implements Fixture {
   async settle(_: boolean, work: readonly Promise<void>[] = []): Promise<number> {
     this.endFaults();
     await new FinalChecks(this.desk, this.traffic, this.#registry).run(work);
+    this.job.check();
     this.count('record from the bucket', this.reader.resultsFromBucket);
     return this.traffic.acknowledged;
   }

@@ -16,6 +16,7 @@ import {
   runWithErasure,
   runWithFileRanges,
   runWithKeptRecords,
+  runWithOffsetGaps,
   runWithRacks,
   runWithRecoveryWindow,
   runWithRegistry,
@@ -88,6 +89,11 @@ const chosenRuns: readonly ChosenRun[] = [
     work: runWithCuts,
     numbers: [1],
     forced: ['transaction before the restore of a cut', 'transaction before the restore of a topic'],
+  },
+  {
+    work: runWithOffsetGaps,
+    numbers: [1],
+    forced: ['election with loss', 'restore', 'reader resumes inside an offset gap'],
   },
   { work: runWithErasure, numbers: [1], forced: ['erased topic'] },
   {

@@ -14,6 +14,7 @@ import {
   atTarget,
   fileRanges,
   loseLeader,
+  offsetGaps,
   repairs,
   type Setup,
   setupOf,
@@ -100,6 +101,10 @@ export const runWithAllActions = (seed: number): Promise<ProductRun> =>
 
 export const runWithRecovery = (seed: number): Promise<ProductRun> =>
   run(seed, ['tiered', 'transactions', 'group', 'kill', loseLeader, 'restore the newest point']);
+
+/** A reader keeps its own position through elections and restores. */
+export const runWithOffsetGaps = (seed: number): Promise<ProductRun> =>
+  run(seed, [offsetGaps, 'tiered', 'transactions', 'group', loseLeader, 'restore the newest point']);
 
 /** A second cluster starts on the bucket of the first, and may take it. */
 export const runWithSecondCluster = (seed: number): Promise<ProductRun> =>

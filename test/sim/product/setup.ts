@@ -106,6 +106,11 @@ export const eraseOneTopic = 'erase a topic';
 const erasureSeedMin = 27_070_000;
 const erasureSalt = 0x0e7a_5e00;
 
+/** Logs continue after an offset gap, and a reader keeps its own position. Lower seeds have turned the gap off, and keep their runs. */
+export const offsetGaps = 'offset gaps';
+const offsetGapsSeedMin = 27_080_000;
+const offsetGapsSalt = 0x0ff5_e760;
+
 type UsualFeature = keyof typeof featureChances;
 export type Feature =
   | UsualFeature
@@ -119,6 +124,7 @@ export type Feature =
   | typeof budgets
   | typeof balance
   | typeof recoveryWindow
+  | typeof offsetGaps
   | typeof noDemotions
   | typeof sickness;
 
@@ -171,6 +177,7 @@ export const allFeatures: readonly Feature[] = [
   noDemotions,
   balance,
   recoveryWindow,
+  offsetGaps,
 ];
 
 /** The word of a mutation test for a fault or an action in the target cluster of a mirror. */
@@ -228,6 +235,7 @@ export function setupOf(prng: Prng, choices: Choices, words: readonly string[]):
   choose(balance, prng.seed ^ balanceSalt, prng.seed >= balanceSeedMin ? 1 / 4 : 0);
   if (features.has(balance)) actions.push(...balanceActions);
   choose(recoveryWindow, prng.seed ^ recoveryWindowSalt, prng.seed >= recoveryWindowSeedMin ? 1 / 3 : 0);
+  choose(offsetGaps, prng.seed ^ offsetGapsSalt, prng.seed >= offsetGapsSeedMin ? 3 / 4 : 0);
   const erasureChance = features.has(recoveryWindow) && prng.seed >= erasureSeedMin ? 1 / 2 : 0;
   if (isChosen(new Prng(prng.seed ^ erasureSalt), wishes, eraseOneTopic, erasureChance)) {
     actions.push(eraseOneTopic);

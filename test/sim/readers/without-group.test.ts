@@ -155,7 +155,7 @@ mirrorStory('the reader reads on in a copy, and across its promotion', async ({ 
 });
 
 mirrorStory(
-  'the plans of a failover and a failback say to where a reader beyond the copy must go back',
+  'without an offset gap, a reader beyond the copy must go back after a failover and a failback',
   async (clusters) => {
     const { source: primary, target: standby } = clusters;
     await primary.create(orders, 1);
@@ -170,7 +170,7 @@ mirrorStory(
     const expected = ['copied', 'lost1', 'lost2', 'new1', 'new2', 'new3'];
 
     const failover = await outputOf(() => stopCommand(standby.cluster, 'other', dryRun));
-    assert.match(failover, /reader without a group.* back to RESET-OFFSET/);
+    assert.match(failover, /caudal\.offset\.gap/);
     await leave(standby, 'stop');
     moving.restartAt(standby);
     await assert.rejects(moving.round(), /partition 0 ends at 2/);
@@ -194,7 +194,7 @@ mirrorStory(
 
 for (const what of ['topic', 'cluster'])
   mirrorStory(
-    `a reader that goes back to the end of a restored ${what} gets all new records`,
+    `without an offset gap, a reader that goes back to the end of a restored ${what} gets all new records`,
     async ({ source: side }) => {
       await side.create(orders, 1);
       const reader = new AssignedReader(side);

@@ -264,7 +264,7 @@ scenario('the copies of a topic that a restore leaves empty stay, and can be exp
   loseAll(fixture);
   await withBucket(fixture, async (run) => {
     const chosen = await choosePoint(run, 'latest', '/data');
-    await writePlan(run, await draftPlan(run, chosen, await readOrigin(run, chosen, [orders]), configs));
+    await writePlan(run, await draftPlan(run, chosen, await readOrigin(run, chosen, [orders]), { configs }));
   });
 
   // The second restore begins with a point that has only the empty log.

@@ -25,6 +25,9 @@ import { StopCheck } from './stop-check.ts';
 /** Port on which simulated brokers listen. */
 export const brokerPort = 9092;
 
+/** The setting that gives a simulated broker the default of the product. */
+export const withOffsetGaps = 'caudal.log.offset.gap=-1';
+
 /** A simulated machine, or its address with other ports. */
 interface BrokerMachine {
   readonly address: string;
@@ -57,6 +60,8 @@ export function startBroker(
     'log.dirs=/data',
     `listeners=PLAINTEXT://${machine.address}:${brokerPort}`,
     'admin.listener=',
+    // Most scenarios follow each offset through a loss, and test the rules that must hold without a gap too. `withOffsetGaps` overrides this.
+    'caudal.log.offset.gap=0',
     ...(ports.bucket === undefined ? [] : ['caudal.remote.url=s3://simulated']),
     ...settings,
   ];

@@ -416,6 +416,15 @@ export const brokerLogConfigDefinitions = [
       'Longest time for which the broker sends stored records again without verifying their checksums, while their pages are in the page cache. It counts from their append or their last verification. With 0, the broker does not use zero-copy (sendfile), and verifies all bytes that it reads from a file before it sends them.',
   },
   {
+    name: 'caudal.log.offset.gap',
+    type: 'long',
+    default: '-1',
+    valid: { min: -1, max: 1_099_511_627_776 },
+    importance: 'low',
+    scope: 'cluster-wide',
+    documentation: 'Default of caudal.offset.gap for topics.',
+  },
+  {
     name: 'caudal.log.retention.paused',
     type: 'boolean',
     default: 'false',

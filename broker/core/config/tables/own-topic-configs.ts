@@ -23,6 +23,16 @@ export const ownTopicConfigDefinitions = [
     synonyms: [],
   },
   {
+    name: 'caudal.offset.gap',
+    type: 'long',
+    default: '-1',
+    valid: { min: -1, max: 1_099_511_627_776 },
+    importance: 'low',
+    documentation:
+      'Number of offsets that a partition skips after a restore, a failover or an unclean leader election, so that no new record gets the offset of a lost one. -1: estimated from the recent rate, and at least 10,000. 0: no gap.',
+    synonyms: [{ name: 'caudal.log.offset.gap', scale: 1 }],
+  },
+  {
     name: 'caudal.ordering',
     type: 'string',
     default: 'bestEffort',

@@ -10,6 +10,7 @@ import type { OffsetCommitRecord } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';
 import { countedOffsets } from './initial-offsets.ts';
 import { lossEndOf, type LossMark, lossMarkOf, lossRecord } from './loss-mark.ts';
+import { type OffsetGaps, offsetsBetween } from '../../../../common/protocol/history/offset-gaps.ts';
 
 /** Losses that a mark lists, with about 130 bytes each. */
 const lossesMax = 16;
@@ -25,14 +26,20 @@ export function joinedLosses(losses: readonly Loss[]): Loss[] {
   return joined;
 }
 
-export function afterExpiry(mark: LossMark, committed: number, expiry: Expiry, now: WallMs): LossMark {
+export function afterExpiry(
+  mark: LossMark,
+  committed: number,
+  expiry: Expiry & { readonly gaps?: OffsetGaps | undefined },
+  now: WallMs,
+): LossMark {
   const { startOffset, dataEndOffset: endOffset, firstTimestamp, lastTimestamp } = expiry;
   const fromOffset = Math.max(committed, startOffset, mark.losses.at(-1)?.endOffset ?? 0);
-  if (fromOffset >= endOffset) return mark;
+  const count = offsetsBetween(expiry.gaps, fromOffset, endOffset);
+  if (count <= 0) return mark;
   const earlier =
     mark.losses.length < lossesMax ? mark.losses : joinedLosses(mark.losses).slice(1 - lossesMax);
   const losses = [...earlier, { fromOffset, endOffset, firstTimestamp, lastTimestamp, expiredAt: now }];
-  return { ...mark, records: mark.records + endOffset - fromOffset, losses };
+  return { ...mark, records: mark.records + count, losses };
 }
 
 export function lossRecords(view: GroupView, expiries: readonly Expiry[], now: WallMs): OffsetCommitRecord[] {
@@ -54,7 +61,8 @@ export function lossRecords(view: GroupView, expiries: readonly Expiry[], now: W
           continue;
         const none = { topicId, records: 0, losses: [] };
         const before = changed.get(partition) ?? lossMarkOf(offsets, { name, topicId }, partition) ?? none;
-        const after = afterExpiry(before, Number(committed.offset), expiry, now);
+        const gaps = view.catalog.visibleById(topicId)?.partitions?.[partition]?.gaps;
+        const after = afterExpiry(before, Number(committed.offset), { ...expiry, gaps }, now);
         if (after !== before) changed.set(partition, after);
       }
       for (const [partition, mark] of changed)
@@ -78,5 +86,7 @@ export function smallerLoss(
   const hit = mark?.losses.find(({ fromOffset, endOffset }) => fromOffset < offset && offset < endOffset);
   if (mark === undefined || hit === undefined) return undefined;
   const losses = mark.losses.map((loss) => (loss === hit ? { ...loss, fromOffset: offset } : loss));
-  return lossRecord(key, { ...mark, records: mark.records - (offset - hit.fromOffset), losses }, now);
+  const gaps = view.catalog.visibleById(topicId)?.partitions?.[key.partition]?.gaps;
+  const records = mark.records - offsetsBetween(gaps, hit.fromOffset, offset);
+  return lossRecord(key, { ...mark, records, losses }, now);
 }

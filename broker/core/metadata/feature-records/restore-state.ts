@@ -163,7 +163,8 @@ export const raisedEpochRecords = (
       const loss = lossAtMs === undefined ? undefined : { leaderEpoch, atMs: lossAtMs, offset: -1 };
       const value = {
         ...recordOfPartition(id, partitionId(index), partition),
-        ...(loss && ownPartitionFields(withLoss(partition.losses, loss), partition.assignedAtMs)),
+        ...(loss &&
+          ownPartitionFields(withLoss(partition.losses, loss), partition.assignedAtMs, partition.gaps)),
         leaderEpoch,
         partitionEpoch: partition.partitionEpoch + 1,
       };

@@ -93,7 +93,7 @@ export async function makeClone(
         origin,
         chosen,
         { ...point, metadata: withRetentionPaused(withoutMirrors(point.metadata)) },
-        order.configs,
+        { configs: order.configs, isClone: true },
       );
       const plan = own
         ? await new CloneTransfer(origin, own, clusterId, draft).run()

@@ -75,12 +75,9 @@ async function takeBucket(run: RestoreRun, order: FoundingOrder): Promise<Prepar
     // The owner may have written a last point meanwhile.
     const chosen = await choosePoint(run, order.origin, order.directory);
     if (chosen.clusterId !== seen.clusterId) continue;
-    const draft = await draftPlan(
-      run,
-      chosen,
-      await readOrigin(run, chosen, order.emptyTopics),
-      order.configs,
-    );
+    const draft = await draftPlan(run, chosen, await readOrigin(run, chosen, order.emptyTopics), {
+      configs: order.configs,
+    });
     const plan = (await watch.isStillFree()) ? await writePlan(run, draft) : undefined;
     if (plan !== undefined) return { clusterId: chosen.clusterId, plan, kind: 'takeover' };
   }

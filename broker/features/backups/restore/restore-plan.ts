@@ -141,7 +141,7 @@ export async function draftPlan(
   run: RestoreRun,
   chosen: ChosenPoint,
   origin: RestorePoint,
-  configs: ConfigCache,
+  order: { readonly configs: ConfigCache; readonly isClone?: boolean },
 ): Promise<PlanDraft> {
   const store = run.pointsOf(chosen.clusterId);
   const image = imageOf(origin.metadata);
@@ -154,7 +154,17 @@ export async function draftPlan(
     isCut: isOneCut(origin),
   });
   const { clock, random } = run.ports;
-  const context = { image, configs, nowMs: clock.wall(), claim: random.uint32() };
+  // The newest point tells how far the logs have got after an older one. That makes their offset gaps both safer and smaller.
+  const last = chosen.points.at(-1)!;
+  const hasGaps = order.isClone !== true && order.configs.brokerConfig(image).caudalLogOffsetGap !== 0;
+  const newest = hasGaps && last.key !== chosen.point.key ? await store.readPartly(last) : undefined;
+  const context = {
+    ...order,
+    image,
+    laterLogs: newest?.partitions,
+    nowMs: clock.wall(),
+    claim: random.uint32(),
+  };
   const draft = draftOf(origin, { chosen, knownInvalidations, found }, context);
   return { ...draft, missing: [...missing, ...draft.missing] };
 }

@@ -4,20 +4,20 @@
 import type { PartitionRecord } from '../../../../common/protocol/generated/record/partition-record.ts';
 import { producerIdsRecord } from '../../../../common/protocol/generated/record/producer-ids-record.ts';
 import {
-  lossesFields,
   lossesIn,
   type PossibleLoss,
   withLoss,
 } from '../../../../common/protocol/history/possible-losses.ts';
 import { configResourceType } from '../../../core/metadata/configs.ts';
 import type { MetadataRecord } from '../../../core/metadata/metadata-record.ts';
-import { noLeader } from '../../../core/metadata/partition-image.ts';
+import { noLeader, ownPartitionFields } from '../../../core/metadata/partition-image.ts';
 import {
   bucketDirectoryId,
   restoreResourceType,
 } from '../../../core/metadata/feature-records/restore-state.ts';
 import { compareSpread } from '../../../core/placement/location.ts';
 import { type LocatedBroker, ReplicaSpread } from '../../../core/placement/replica-spread.ts';
+import { type DueGap, gapsIn, withDueGap } from '../../../../common/protocol/history/offset-gaps.ts';
 
 /**
  * True for the records that a restore point saves. False for registrations and settings of single nodes, and for the
@@ -41,6 +41,11 @@ const withPartitions = (
       : record,
   );
 
+export interface RestoredEnd extends PossibleLoss {
+  /** Undefined if the log continues without an offset gap. */
+  readonly gap?: Partial<DueGap> | undefined;
+}
+
 /**
  * Sets the next producer id and the leader epochs, so that the restored cluster repeats no number of the lost one. `endOf` returns the new
  * epoch of a partition, the end of its restored log, and the time. The lost cluster may have had records from there on.
@@ -48,16 +53,20 @@ const withPartitions = (
 export const withJumps = (
   records: readonly MetadataRecord[],
   nextProducerId: number,
-  endOf: (partition: PartitionRecord) => PossibleLoss,
+  endOf: (partition: PartitionRecord) => RestoredEnd,
 ): MetadataRecord[] => [
   ...withPartitions(
     records.filter(({ type }) => type !== 'ProducerIdsRecord'),
     (partition) => {
-      const end = endOf(partition);
+      const { gap, ...end } = endOf(partition);
+      const gaps = gapsIn(partition.unknownTags);
       // The election of the first leader raises the epoch once more.
       const losses = withLoss(lossesIn(partition.unknownTags), { ...end, leaderEpoch: end.leaderEpoch + 1 });
       // This drops the time of a client's assignment, because the restore places the replicas.
-      return { leaderEpoch: end.leaderEpoch, ...lossesFields(losses) };
+      return {
+        leaderEpoch: end.leaderEpoch,
+        ...ownPartitionFields(losses, undefined, gap ? withDueGap(gaps, gap) : gaps),
+      };
     },
   ),
   { type: 'ProducerIdsRecord', value: producerIdsRecord({ brokerId: -1, nextProducerId }) },

@@ -30,6 +30,7 @@ import {
   isRestoring,
   isRunning,
   type RestoredOffsets,
+  restoredOffsetsOf,
   restoredOffsetsRecords,
   type TopicRestore,
   topicRestoreOf,
@@ -43,6 +44,7 @@ import { PartitionLimit } from '../../../core/controller/topics/partition-limit.
 import { newPartitions, placeReplicas } from '../../../core/controller/topics/placement.ts';
 import { renameRecords } from '../../../core/controller/topics/topic-undeletion.ts';
 import { needsPause } from './topic-restore/topic-origin.ts';
+import { dueGapRecord, getsOffsetGap } from '../../../core/metadata/offset-gap-rule.ts';
 
 export interface PlannedRestore {
   readonly plan: TopicRestorePlan;
@@ -84,11 +86,7 @@ function stepRecords(view: ControllerView, restore: TopicRestore, step: TopicRes
   if (step.kind === 'progress' && phase === 'copying')
     return [topicRestoreRecord({ ...restore, restoredOffsets: step.restoredOffsets, problem: step.problem })];
   if (step.kind === 'publish' && phase === 'copying')
-    return publicationRecords(
-      image,
-      { ...restore, restoredOffsets: step.restoredOffsets },
-      step.leaderEpochs,
-    );
+    return publicationRecords(view, { ...restore, restoredOffsets: step.restoredOffsets }, step.leaderEpochs);
   return [];
 }
 
@@ -175,7 +173,7 @@ function placedPartitions(
 }
 
 function publicationRecords(
-  image: MetadataImage,
+  { image, configs }: ControllerView,
   restore: TopicRestore,
   leaderEpochs: readonly number[],
 ): MetadataRecord[] {
@@ -188,7 +186,16 @@ function publicationRecords(
   if (image.topics.visibleByName.has(name))
     return failureRecords(image, { ...restore, problem: `a topic ${name} was created meanwhile` });
   const published = { ...topic, name, renames: { expiresAtMs: notDeleted, formerNames: [] } };
+  const config = configs.topicConfig(image, topic.name);
+  const restoredOffsets = restoredOffsetsOf(image, name);
+  // Under another name, no reader has a position from the lost records.
+  const gaps = (restore.order.source === name ? [...topic.partitions.keys()] : [])
+    .filter((index) => getsOffsetGap(published, index, config))
+    .map((index) =>
+      dueGapRecord(topic, index, { sinceMs: restoredOffsets[index]!.timeMs, beginsEpoch: true }),
+    );
   return [
+    ...gaps,
     ...renameRecords(image, topic.name, published),
     topicRestoreRecord({ ...restore, phase: 'done', problem: '' }),
   ];

@@ -76,13 +76,13 @@ const withHead = (heads: number, bytes: Uint8Array, at: number, crc32c: Checksum
   // The bytes before `crcStart` are the part of the batch header that the batch's own CRC does not cover.
   (Math.imul(heads, 31) + crc32c(bytes, at, at + crcStart)) >>> 0;
 
-/** `bytes` must be verified batches. The returned `dataEndOffset` is -1 if all of them are transaction markers. */
+/** `bytes` must be verified batches. The returned `dataEndOffset` is -1 if all of them are empty or transaction markers. */
 export function describeBlock(bytes: Uint8Array, crc32c: Checksum): ObjectBlock & { dataEndOffset: number } {
   const block = { endOffset: -1, dataEndOffset: -1, bytes: bytes.length, maxTimestamp: -1, heads: 0 };
   for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
     block.endOffset = batchLastOffset(bytes, at) + 1;
     block.heads = withHead(block.heads, bytes, at, crc32c);
-    if (!isControlBatch(bytes, at)) block.dataEndOffset = block.endOffset;
+    if (!isControlBatch(bytes, at) && batchRecordsCount(bytes, at) > 0) block.dataEndOffset = block.endOffset;
     if (batchRecordsCount(bytes, at) > 0)
       block.maxTimestamp = Math.max(block.maxTimestamp, batchNewestTime(bytes, at));
   }

@@ -34,7 +34,7 @@ export interface ObjectFacts {
   readonly baseOffset: number;
   /** The offset after the last record. */
   readonly endOffset: number;
-  /** From here to the end, the object has only transaction markers. */
+  /** From here to the end, the object has only transaction markers and empty batches. */
   readonly dataEndOffset: number;
   readonly leaderEpoch: number;
   /** -1 if no record has a timestamp. */

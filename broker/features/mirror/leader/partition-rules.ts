@@ -48,7 +48,10 @@ export function withMirrorRules(
     ...usual,
     writeRefusal: (leader) => (belongsToMirror(leader) ? 'only its mirror writes to this topic' : undefined),
     // Appends the reset marker again if an unclean election or a restore has removed it.
-    prepareLog: (leader) => renewLostReset(replicas, leader),
+    prepareLog(leader) {
+      renewLostReset(replicas, leader);
+      usual.prepareLog(leader);
+    },
     producer(leader, producerId) {
       if (!belongsToMirror(leader)) return usual.producer(leader, producerId);
       // While a mirror copies the partition, the real ids belong to the producers of its source cluster.

@@ -20,6 +20,7 @@ import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import { ShareLog } from './share-log.ts';
 import { clientErrorOf, isFenced, notLeader, readStoredState } from './stored-state.ts';
 import { isSameState } from '../rules/partition/same-state.ts';
+import { withoutOuterGaps } from '../../../../common/protocol/history/offset-gaps.ts';
 
 export interface QueueStatus extends QueueDepth {
   readonly startOffset: number;
@@ -108,12 +109,14 @@ export class SharePartitionLeader implements FetchWaiter {
     const { driver, log, memberCount } = this;
     if (driver === undefined) return undefined;
     const { startOffset } = driver.tracker;
-    const oldest = Math.max(startOffset, log.startOffset);
+    const { gaps } = log.leader;
+    const oldest = withoutOuterGaps(gaps, Math.max(startOffset, log.startOffset), log.limit);
     return {
-      ...driver.tracker.depth(log.limit),
+      ...driver.tracker.depth(log.limit, gaps),
       startOffset,
       members: memberCount,
-      oldestTimestamp: (oldest < log.limit ? writtenAt(log.leader.stored.log, oldest) : undefined) ?? -1,
+      oldestTimestamp:
+        (oldest.from < oldest.end ? writtenAt(log.leader.stored.log, oldest.from) : undefined) ?? -1,
       deadLetterError: driver.deadLetters.problem ?? null,
     };
   }

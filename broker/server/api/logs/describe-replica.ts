@@ -13,13 +13,11 @@ import {
 import { idInHiddenName } from '../../../../common/protocol/hidden-name.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { type AnyRoute, route } from '../../route.ts';
+import type { HostedTopic } from '../../../host/replication/hosting/hosted-topics.ts';
+import type { LeaderGaps } from '../../../host/replication/gaps/leader-gaps.ts';
+import { getsGapAfterLoss } from '../../../core/metadata/offset-gap-rule.ts';
 
-function describe(
-  replicas: ReplicaManager,
-  { topic, partition }: DescribeReplicaRequest,
-): DescribeReplicaResponse {
-  const hiddenId = idInHiddenName(topic);
-  const hosted = hiddenId === undefined ? replicas.visibleTopicByName(topic) : replicas.storedTopic(hiddenId);
+function describe(hosted: HostedTopic | undefined, partition: number): DescribeReplicaResponse {
   const replica = hosted?.replicas[partition];
   if (replica === undefined) return describeReplicaResponse({ errorCode: errorCode.REPLICA_NOT_AVAILABLE });
   if (replica.offline) return describeReplicaResponse({ errorCode: errorCode.KAFKA_STORAGE_ERROR });
@@ -44,11 +42,25 @@ function describe(
   });
 }
 
-export const describeReplicaRoute = (replicas: ReplicaManager): AnyRoute =>
+function answer(
+  replicas: ReplicaManager,
+  gaps: LeaderGaps,
+  { topic, partition, plansGap }: DescribeReplicaRequest,
+): DescribeReplicaResponse | Promise<DescribeReplicaResponse> {
+  const hiddenId = idInHiddenName(topic);
+  const hosted = hiddenId === undefined ? replicas.visibleTopicByName(topic) : replicas.storedTopic(hiddenId);
+  const response = describe(hosted, partition);
+  if (!plansGap || response.errorCode !== errorCode.NONE) return response;
+  if (!getsGapAfterLoss(hosted!.image, partition, hosted!.config)) return response;
+  const { log } = hosted!.replicas[partition]!.stored;
+  return gaps.plan(log, hosted!).then(({ from, end }) => ({ ...response, gapOffsets: end - from }));
+}
+
+export const describeReplicaRoute = (replicas: ReplicaManager, gaps: LeaderGaps): AnyRoute =>
   route(describeReplicaApi, {
     guard: (guards) => guards.onCluster('Describe'),
     quota: { kind: 'request' },
     cost: { kind: 'plain' },
-    handle: (request) => describe(replicas, request),
+    handle: (request) => answer(replicas, gaps, request),
     failure: (_, code) => describeReplicaResponse({ errorCode: code }),
   });

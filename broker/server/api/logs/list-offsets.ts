@@ -40,6 +40,7 @@ import {
 import { type AnyRoute, route } from '../../route.ts';
 import { segmentOffsets } from './segment-offsets.ts';
 import { stepsAtOnce } from '../../request-slicer.ts';
+import { gapsIn, gapsTagOf } from '../../../../common/protocol/history/offset-gaps.ts';
 
 export interface ListOffsetsDependencies {
   readonly replicas: ReplicaManager;
@@ -104,6 +105,7 @@ class ListOffsetsHandler {
     const remote: Promise<void>[] = [];
     let isAnswered = false;
     let count = 0;
+    const wantsGaps = gapsIn(request.unknownTags) !== undefined;
     for (const topic of request.topics) {
       const partitions: ListOffsetsResponsePartition[] = [];
       for (const asked of topic.partitions) {
@@ -116,6 +118,7 @@ class ListOffsetsHandler {
         const found = this.#lookUp(partition, asked, {
           readCommitted: request.isolationLevel === 1,
           version,
+          wantsGaps,
         });
         if (!partition.stored.log.hasRemoteRecords) partitions.push(await found);
         else {
@@ -173,7 +176,7 @@ class ListOffsetsHandler {
   async #lookUp(
     partition: PartitionLeader,
     asked: ListOffsetsRequestPartition,
-    how: { readonly readCommitted: boolean; readonly version: number },
+    how: { readonly readCommitted: boolean; readonly version: number; readonly wantsGaps: boolean },
   ): Promise<ListOffsetsResponsePartition> {
     const { partitionIndex, currentLeaderEpoch, timestamp } = asked;
     if (timestamp < 0 && how.version < (versionOf.get(Number(timestamp)) ?? Infinity))
@@ -187,10 +190,11 @@ class ListOffsetsHandler {
       });
     const limit = how.readCommitted ? partition.lastStableOffset : partition.highWatermark;
     const { log } = partition.stored;
-    const { leaderEpoch } = partition;
+    const { leaderEpoch, gaps } = partition;
+    const tags = how.wantsGaps && gaps && { unknownTags: [gapsTagOf(gaps)] };
     if (timestamp === latest)
       return partition.knowsHighWatermark
-        ? answer(partitionIndex, { offset: limit, leaderEpoch })
+        ? answer(partitionIndex, { offset: limit, leaderEpoch, ...tags })
         : notAvailable(partitionIndex, how.version);
     if (timestamp < 0 && timestamp !== maxTimestamp) {
       const offset = this.#boundary(partition, Number(timestamp));

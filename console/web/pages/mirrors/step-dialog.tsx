@@ -76,8 +76,8 @@ const FailoverLosses = ({ plan: { lag, lagMs, canPromote } }: { plan: MirrorStep
         <li>Open transactions. They are aborted here, even if the source cluster has committed them.</li>
         <li>The latest offsets of groups. Consumers may get some records again.</li>
         <li>
-          New records, for a reader without a group, such as a Spark or Flink job. If it is beyond the end of
-          the copy, move it back.
+          New records, for a Spark or Flink job that is beyond the offset gap after which each partition
+          continues. The topic's caudal.offset.gap sets that gap.
         </li>
       </ul>
     </Notice>

@@ -54,7 +54,8 @@ describe('logs with a history', { skip: await skipWithoutSeaweedFs() }, () => {
     server = await startSeaweedFs();
     const bucket = await server.newBucket();
     Object.assign(process.env, bucket.env);
-    site = await startSite(bucket.settings);
+    // kafka-go resumes at each offset of the failover's gap too, so that is short.
+    site = await startSite({ ...bucket.settings, 'caudal.log.offset.gap': '20' });
     source = await startSite();
     logs = await buildLogs(site, source);
   });

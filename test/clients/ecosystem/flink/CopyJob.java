@@ -1,7 +1,8 @@
 // A Flink job that copies the topic `orders` to `output` exactly once. Arguments: bootstrap servers, the folder for checkpoints, and
 // optionally a checkpoint to continue from. A fourth argument is a new uid for the sink, which then starts without its state in that
 // checkpoint. When the folder has the file `stop`, the job ends with a savepoint. With the file `pooling`, the sink reuses its transactional ids.
-// With the file `position`, the source has a new uid, and starts at that offset of partition 0.
+// With the file `position`, the source has a new uid, and starts at that offset of partition 0. With the file `limited`, the job takes 20 records a second:
+// Flink's Kafka source has no rate limit of its own.
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,11 +57,17 @@ public class CopyJob {
         .build();
     var environment = StreamExecutionEnvironment.createLocalEnvironment(1, settings);
     var orders = environment.fromSource(source, WatermarkStrategy.noWatermarks(), "orders").uid(isNewSource ? "new-orders" : "orders");
+    if (Files.exists(Path.of(args[1], "limited"))) orders = orders.map(CopyJob::paced);
     orders.sinkTo(sink).uid(args.length > 3 ? args[3] : "output");
     var job = environment.executeAsync();
     var result = job.getJobExecutionResult();
     while (!result.isDone() && !Files.deleteIfExists(Path.of(args[1], "stop"))) Thread.sleep(100);
     if (!result.isDone()) job.stopWithSavepoint(false, "file://" + args[1], SavepointFormatType.CANONICAL);
     result.get();
+  }
+
+  private static String paced(String value) throws InterruptedException {
+    Thread.sleep(50);
+    return value;
   }
 }

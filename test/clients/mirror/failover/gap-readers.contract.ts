@@ -1,4 +1,4 @@
-/** Clients read what only the log of a mirror has: empty batches for the gaps of a compacted source, and the reset marker. */
+/** Clients read what only the log of a mirror has: empty batches for the gaps of a compacted source, the reset marker, and the offset gap after it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { skipWithout } from '../../../support/toolchain.ts';
@@ -55,7 +55,7 @@ export async function describeGapReaders(kinds: readonly ClientKind[]): Promise<
       await changeMirror(standby, 'stop');
       await write(standby.target, topic, ['after=reset']);
       const resetOffset = expected.length + 2 * replaced.length;
-      expected.push(`${resetOffset + 1} after=reset`);
+      expected.push(`${resetOffset + 1 + 10_000} after=reset`);
     });
     after(() => standby && removeStandby(standby));
 

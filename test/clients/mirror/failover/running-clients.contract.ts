@@ -96,7 +96,6 @@ async function failOver(standby: Standby, names: readonly string[], variant: Fai
   const { source, target, bootstrap, sourceBroker } = standby;
   await source.peer.kill();
   await changeMirror(standby, 'stop');
-  // These records take the offsets of the lost ones, and one more. So a position beyond the copy is not out of range.
   for (const name of names)
     for (const topic of [`${name}-beyond`, `${name}-group`]) await write(target, topic, written);
   bootstrap.moveTo(target.peer.bootstrap);

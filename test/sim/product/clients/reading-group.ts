@@ -36,10 +36,12 @@ export class ReadingGroup {
     this.#cluster = fixture.newClient();
     this.#oldChoices = new Prng(~fixture.prng.seed);
     // The commit of an old consumer has no leader epoch, so nobody can tell that it is from before an automatic election.
-    fixture.ledger.lossListeners.push((history, formerEnd) => {
+    fixture.ledger.lossListeners.push((history, formerEnd, keptEnd) => {
       if (!fixture.ledger.electsUncleanly || fixture.oldReader === undefined) return;
       const from = Math.min(history.records.length, history.returns.at(-1)?.reopenedOffset ?? Infinity);
-      history.excuses.grant('old commit', { from, end: formerEnd });
+      // After an offset gap, it can only skip records that the elected log has had before.
+      const end = fixture.setup.features.has('offset gaps') ? Math.min(keptEnd, formerEnd) : formerEnd;
+      history.excuses.grant('old commit', { from, end });
     });
   }
 

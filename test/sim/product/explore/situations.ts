@@ -70,6 +70,7 @@ export const situations: readonly string[] = [
   'marker that an old consumer passes',
   'old lookup of an offset',
   'old commit',
+  'reader resumes inside an offset gap',
   'registered schema',
   'imported schema',
   'incompatible schema',

@@ -141,6 +141,7 @@ async function administer(fixture: MirrorFixture): Promise<void> {
   await createMirror(fixture);
   target.preparedAtMs = world.timers.nowMs;
   target.traffic.start();
+  target.job.start(source.job);
   for (const { name, act } of stepsOf(fixture)) {
     await world.sleep(prng.below(5_000));
     source.note(`administrator: ${name}`);

@@ -22,6 +22,8 @@ export type Excuse =
   | 'retry of a lost record'
   | 'retry of an old producer'
   | 'moved key'
+  | 'forgotten gap'
+  | 'loss without a gap'
   | 'torn transaction'
   | 'clocks ahead'
   | 'short period'

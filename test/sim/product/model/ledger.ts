@@ -61,7 +61,7 @@ export class Ledger implements HistoryWatcher {
   /** A broker has new metadata, or has ended. */
   readonly metadataListeners: (() => void)[] = [];
   readonly startListeners: ((history: PartitionHistory, start: number, passed: number) => void)[] = [];
-  readonly lossListeners: ((history: PartitionHistory, formerEnd: number) => void)[] = [];
+  readonly lossListeners: ((history: PartitionHistory, formerEnd: number, keptEnd: number) => void)[] = [];
   readonly commitListeners: ((record: WrittenRecord, history: PartitionHistory, term: Term) => void)[] = [];
   /** Returns the records that only local retention lets the start of a log pass. The model of a mirror checks the others. */
   underLocalRetention: (
@@ -254,8 +254,8 @@ export class Ledger implements HistoryWatcher {
     for (const listener of this.startListeners) listener(history, term.start, unannounced.length);
   }
 
-  onLoss(history: PartitionHistory, formerEnd: number): void {
-    for (const listener of this.lossListeners) listener(history, formerEnd);
+  onLoss(history: PartitionHistory, formerEnd: number, keptEnd: number): void {
+    for (const listener of this.lossListeners) listener(history, formerEnd, keptEnd);
   }
 
   #checkPlace(place: Place): void {

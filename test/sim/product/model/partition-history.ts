@@ -38,7 +38,8 @@ export interface HistoryWatcher {
   wasHarmed(history: PartitionHistory, record: WrittenRecord): boolean;
   /** The start of a leader's log has passed these records. Some may be released already. */
   onStartMoved(history: PartitionHistory, passed: readonly WrittenRecord[], term: Term): void;
-  onLoss(history: PartitionHistory, formerEnd: number): void;
+  /** The log of the new leader has records from before its election up to `keptEnd`. */
+  onLoss(history: PartitionHistory, formerEnd: number, keptEnd: number): void;
 }
 
 /** One leader epoch, and how far the model has followed it. */
@@ -354,7 +355,10 @@ export class PartitionHistory {
     if (isRestore) this.restoredStart = log.logStartOffset;
     this.beforeRestore = undefined;
     const formerEnd = this.records.length;
-    const end = Math.min(missing[0]?.offset ?? formerEnd, log.logEndOffset);
+    // The leader may have appended an offset gap already.
+    const keptEnd =
+      log.epochs.starts.find(({ epoch }) => epoch === leaderEpoch)?.startOffset ?? log.logEndOffset;
+    const end = Math.min(missing[0]?.offset ?? formerEnd, keptEnd);
     const hasLoss = end < formerEnd;
     if (isUnclean) this.#noteReturn(leaderEpoch, Math.min(end, Math.max(namedFrom, highWatermark)));
     if (hasLoss || isUnclean || isRestore)
@@ -370,7 +374,7 @@ export class PartitionHistory {
     if (hasLoss) {
       this.excuses.revoke('named loss');
       this.hasChanged = true;
-      this.#watcher.onLoss(this, formerEnd);
+      this.#watcher.onLoss(this, formerEnd, keptEnd);
     }
     for (const record of this.records) if (record !== undefined) record.isLost = false;
   }

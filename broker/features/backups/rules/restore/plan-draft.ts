@@ -4,7 +4,6 @@
 // called a *jump*. For example, a log ends at offset 500 in epoch 3. After the first restore, it continues at 500 in epoch 100,003.
 // If the same point is restored a second time, it continues in epoch 200,003.
 
-import type { PossibleLoss } from '../../../../../common/protocol/history/possible-losses.ts';
 import type { ConfigCache } from '../../../../core/config/config-cache.ts';
 import { leaderEpochJump, producerIdJump } from '../../../../core/metadata/feature-records/restore-state.ts';
 import { isWritable } from '../../../../core/metadata/feature-records/topic-mirror.ts';
@@ -22,13 +21,14 @@ import {
   writerText,
 } from '../../../bucket/rules/point-writer.ts';
 import type { ValidOffsets } from '../../../bucket/rules/valid-offsets.ts';
-import { isAboutCluster, withJumps } from '../restored-metadata.ts';
+import { isAboutCluster, type RestoredEnd, withJumps } from '../restored-metadata.ts';
 import { withMirrorsPaused } from '../restored-mirrors.ts';
 import { firstWholeOffset } from '../saved-log.ts';
 import type { FoundPartition } from './log-extension.ts';
 import { isLongOutage, withRetentionPaused } from './paused-retention.ts';
 import type { SavedLog } from '../../../bucket/rules/points/saved-log-format.ts';
 import { PointFileList } from '../../../bucket/rules/points/file-list.ts';
+import { getsGapAfterLoss } from '../../../../core/metadata/offset-gap-rule.ts';
 
 export interface ChosenPoint {
   readonly clusterId: string;
@@ -80,6 +80,10 @@ interface DraftContext {
   readonly nowMs: number;
   /** A random number for the name of the new owner. A restored cluster keeps its id, so only that name tells it from the old one. */
   readonly claim: number;
+  /** No reader of the origin continues in a clone, so it gets no offset gaps. */
+  readonly isClone?: boolean;
+  /** The partitions of the newest point, if an older one is restored. */
+  readonly laterLogs?: readonly SavedLog[] | undefined;
 }
 
 export const nameIn = ({ topics }: MetadataImage, { topicId, index }: SavedLog): string =>
@@ -112,7 +116,7 @@ const newEpochStart = (saved: SavedLog, image: MetadataImage): number =>
 export function draftOf(
   origin: RestorePoint,
   findings: RestoreFindings,
-  { image, configs, nowMs, claim }: DraftContext,
+  { image, configs, nowMs, claim, isClone = false, laterLogs = [] }: DraftContext,
 ): PlanDraft {
   const { chosen, found } = findings;
   // The generation counts the restores of the cluster.
@@ -121,16 +125,21 @@ export function draftOf(
   // them.
   const jumps = generation - chosen.point.generation;
   const firstEpoch = generation * leaderEpochJump;
-  const ends = new Map<string, PossibleLoss>();
+  const ends = new Map<string, RestoredEnd>();
+  const later = new Map(laterLogs.map((one) => [partitionKey(one), one]));
   const partitions = origin.partitions.map((one) => {
     const { saved, highestEpoch } = found.get(partitionKey(one))!;
-    const { leaderEpoch } = storedTopic(image.topics, one.topicId)!.partitions[one.index]!;
+    const topic = storedTopic(image.topics, one.topicId)!;
+    const { leaderEpoch } = topic.partitions[one.index]!;
+    const getsGap = !isClone && getsGapAfterLoss(topic, one.index, configs.topicConfig(image, topic.name));
     const epoch = Math.max(leaderEpoch + jumps * leaderEpochJump, highestEpoch + leaderEpochJump, firstEpoch);
     const epochStart = newEpochStart(saved, image);
+    const { timeMs: sinceMs, endOffset: knownEnd } = later.get(partitionKey(one)) ?? one;
     ends.set(partitionKey(one), {
       leaderEpoch: epoch,
       offset: epochStart,
       atMs: nowMs,
+      gap: getsGap ? { sinceMs, knownEnd, losses: jumps } : undefined,
     });
     const older = saved.epochs.filter(({ startOffset }) => startOffset < epochStart);
     return { ...saved, epochs: [...older, { epoch, startOffset: epochStart }] };

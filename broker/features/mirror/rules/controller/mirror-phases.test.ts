@@ -327,7 +327,7 @@ test('the description has no secret', () => {
   assert.deepEqual([configs.get('sasl.jaas.config'), configs.get('sasl.mechanism')], [null, 'PLAIN']);
 });
 
-test('with 10,000 partitions, a dead source cluster is one problem, and stop is one batch with a record for each topic', () => {
+test('with 10,000 partitions, a dead source cluster is one problem, and stop is one batch with a record for each topic and each due gap', () => {
   const names = Array.from({ length: 100 }, (_, index) => `t${index}`);
   const cluster = new MirrorFixture(names, new Map([['num.partitions', '100']]));
   const reports = cluster.reports(() => ({
@@ -340,6 +340,6 @@ test('with 10,000 partitions, a dead source cluster is one problem, and stop is 
   assert.equal(topics.flatMap(({ partitions }) => partitions).length, 10_000);
   assert.equal(topics.flatMap(({ blockers }) => blockers).length, 100);
   cluster.ask('stop', {}, reports);
-  assert.equal(cluster.records.length, 101);
+  assert.equal(cluster.records.length, 101 + 10_000);
   assert.equal(cluster.finish(), names.map(() => 'stopped').join(' '));
 });

@@ -25,6 +25,7 @@ import {
   stateRecord,
 } from './mirror-decision.ts';
 import { adoptsAclsNote } from '../sync/acl-adoption.ts';
+import { getsOffsetGap, dueGapRecord } from '../../../../core/metadata/offset-gap-rule.ts';
 
 interface PhaseRule {
   /** The action changes the topics in these phases. */
@@ -124,6 +125,16 @@ export function decidePromotion(order: MirrorOrder, mirror: MirrorImage): Mirror
   return accepted(records, fields);
 }
 
+/** The source cluster may have used more offsets than the copy has. In the phase `cutting`, nothing is copied yet. */
+function gapRecords({ image, configs, reports, now }: MirrorOrder, topic: TopicOfMirror): MetadataRecord[] {
+  const config = configs.topicConfig(image, topic.name);
+  return reports.of(topic).flatMap((report, index) => {
+    if (topic.mirror.phase === 'cutting' || !getsOffsetGap(topic, index, config)) return [];
+    const { lagMs = -1, sourceEndOffset: knownEnd = -1 } = report ?? {};
+    return dueGapRecord(topic, index, { sinceMs: lagMs < 0 ? -1 : now - lagMs, knownEnd });
+  });
+}
+
 /** A failover needs nothing of the source cluster. Only a committed transaction that it would abort needs a person's consent. */
 export function decideStop(order: MirrorOrder, mirror: MirrorImage): MirrorDecision {
   const chosen = choose(order, {
@@ -145,6 +156,7 @@ export function decideStop(order: MirrorOrder, mirror: MirrorImage): MirrorDecis
   const mayEnd = changing.length > 0 || order.request.topics.length === 0;
   const records = [
     ...phaseRecords(order, changing, 'stopping'),
+    ...changing.flatMap((topic) => gapRecords(order, topic)),
     ...(mayEnd ? endRecords(mirror, all, changing) : []),
   ];
   // The user must see the committed transactions that `abortsCommitted` gives up.

@@ -40,7 +40,7 @@ export function decideMirrorStep(moment: MirrorMoment, step: MirrorStep): Decisi
     const changed = { ...topic, mirror: state };
     assertOneWriter(topic, changed);
     const next = isMirrored(topic) ? withOwnFold(changed, moment.now) : changed;
-    return [stateRecord(next, next.mirror), ...lossesBelowCuts(topic, state, moment)];
+    return [stateRecord(next, next.mirror), ...epochsAfterResets(topic, state, moment)];
   });
   const end = promotion?.kind === 'commit' ? endRecords(mirror, all, held) : [];
   return { records: [...records, ...end], response: undefined };
@@ -55,13 +55,21 @@ function assertOneWriter(before: TopicOfMirror, after: TopicOfMirror): void {
   }
 }
 
-/** A cut may have emptied a log. If a failover comes before the copy has reached the cut again, the groups at the cut are beyond the log. */
-function lossesBelowCuts(topic: TopicOfMirror, state: TopicMirror, { now }: MirrorMoment): MetadataRecord[] {
+/**
+ * A leader chooses a due offset gap when it begins an epoch. And a cut may have emptied a log: if a failover comes before the copy has
+ * reached the cut again, the groups at the cut are beyond the log.
+ */
+function epochsAfterResets(
+  topic: TopicOfMirror,
+  state: TopicMirror,
+  { now }: MirrorMoment,
+): MetadataRecord[] {
   return state.partitions.flatMap(({ resetOffset, cuts }, index) => {
     const endsNow = resetOffset >= 0 && topic.mirror.partitions[index]!.resetOffset < 0;
-    if (!endsNow || cuts.every(({ offset }) => offset <= resetOffset)) return [];
-    const loss = { offset: -1, atMs: now };
-    return epochRecord(topic, index, topic.partitions[index]!.leaderEpoch + 1, { loss });
+    if (!endsNow) return [];
+    const { leaderEpoch, gaps } = topic.partitions[index]!;
+    const loss = cuts.some(({ offset }) => offset > resetOffset) ? { offset: -1, atMs: now } : undefined;
+    return (loss ?? gaps?.due) === undefined ? [] : epochRecord(topic, index, leaderEpoch + 1, { loss });
   });
 }
 

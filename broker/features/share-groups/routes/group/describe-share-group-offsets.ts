@@ -20,6 +20,7 @@ import { summaryOf } from '../../group/start-offsets.ts';
 import { type AnyRoute, route } from '../../../../server/route.ts';
 import type { ShareGroupDependencies } from './share-group-dependencies.ts';
 import { describeShareGroupOffsetsGuard } from '../guards.ts';
+import { offsetsBetween } from '../../../../../common/protocol/history/offset-gaps.ts';
 
 const lagVersion = 1;
 
@@ -110,7 +111,13 @@ async function offsetsOf(
     const found = { ...withoutOffset(place.partition, code), startOffset, leaderEpoch };
     if (end === undefined) return found;
     // With the start offset 100, the high watermark 150, and 20 finished records between them, the lag is 30.
-    const unfinished = end.endOffset - startOffset - deliveryCompleteCount;
+    const gaps = dependencies.image().topics.visibleById.get(place.topicId)?.partitions[
+      place.partition
+    ]?.gaps;
+    const all = end.endOffset - startOffset;
+    // A gap is among the finished offsets once the group has passed it.
+    const inGaps = all - offsetsBetween(gaps, startOffset, end.endOffset);
+    const unfinished = all - deliveryCompleteCount - (deliveryCompleteCount < inGaps ? inGaps : 0);
     // The start offset passes deleted records only when the leader has loaded the share partition.
     return { ...found, lag: Math.max(0, Math.min(unfinished, end.endOffset - end.startOffset)) };
   });

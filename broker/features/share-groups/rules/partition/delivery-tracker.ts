@@ -38,6 +38,7 @@ import type { Claim, ClaimTerms } from './claim.ts';
 import { KeyOrder } from './key-order.ts';
 import { isReady, type OffsetRange, OffsetRanges, type OffsetSpan, undelivered } from './offset-ranges.ts';
 import { type DeadRange, StateChanges } from './state-changes.ts';
+import { type OffsetGaps, offsetsBetween } from '../../../../../common/protocol/history/offset-gaps.ts';
 
 export type DeliverySettings = Pick<
   ShareSettings,
@@ -471,9 +472,9 @@ export class DeliveryTracker {
   }
 
   /** `limit` is the end of the records that members may read. */
-  depth(limit: number): QueueDepth {
+  depth(limit: number, gaps?: OffsetGaps): QueueDepth {
     const { ready, blocked, delayed, acquired, archiving } = this.#ranges.counts;
-    const unseen = Math.max(0, limit - this.#endOffset);
+    const unseen = Math.max(0, offsetsBetween(gaps, this.#endOffset, limit));
     const room = Math.max(0, this.#settings.partitionMaxRecordLocks - this.#ranges.size);
     return {
       ready: ready + unseen,

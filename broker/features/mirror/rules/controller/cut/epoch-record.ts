@@ -1,13 +1,14 @@
-// A fence, a cut, and a failover below a cut each begin a leader epoch, so that replicas and groups can tell the records before and after it.
+// A fence, a cut, and a failover each begin a leader epoch, so that replicas and groups can tell the records before and after it.
 
 import { leaderEpoch, partitionId } from '../../../../../../common/base/brand.ts';
 import { type PossibleLoss, withLoss } from '../../../../../../common/protocol/history/possible-losses.ts';
 import type { MetadataRecord } from '../../../../../core/metadata/metadata-record.ts';
 import { recordOfPartition } from '../../../../../core/metadata/partition-image.ts';
 import type { TopicImage } from '../../../../../core/metadata/topics.ts';
+import { gapsBelow } from '../../../../../../common/protocol/history/offset-gaps.ts';
 
 interface EpochChanges {
-  readonly loss?: Omit<PossibleLoss, 'leaderEpoch'>;
+  readonly loss?: Omit<PossibleLoss, 'leaderEpoch'> | undefined;
   readonly dropsFollowers?: boolean;
 }
 
@@ -24,6 +25,8 @@ export function epochRecord(
     leaderEpoch: leaderEpoch(epoch),
     partitionEpoch: before.partitionEpoch + 1,
     ...(loss && { losses: withLoss(before.losses, { ...loss, leaderEpoch: epoch }) }),
+    // After a cut, the mirror copies records to the offsets of the later gaps.
+    ...(loss && loss.offset >= 0 && before.gaps && { gaps: gapsBelow(before.gaps, loss.offset) }),
     ...(dropsFollowers && { isr: [before.leader], eligibleLeaderReplicas: [] }),
   };
   return { type: 'PartitionRecord', value: recordOfPartition(id, partitionId(index), after) };
