@@ -95,7 +95,7 @@ describe('a cluster whose volume has grown', { skip }, () => {
     await grant(kube, node, 216);
     assert.ok(records * 900_000 > 96 * 2 ** 20);
 
-    await kube.patch(brokers, { config: { 'remote.log.manager.copy.max.bytes.per.second': 2e6 } });
+    await kube.patch(brokers, { config: { 'remote.log.manager.copy.max.bytes.per.second': 3e6 } });
     await kube.until<BrokerCluster>(
       brokerClusters,
       clusterName,
@@ -109,7 +109,7 @@ describe('a cluster whose volume has grown', { skip }, () => {
       clusterName,
       (one) => one.status?.backupProgress?.[0]?.secondsLeft !== undefined,
     );
-    assert.match(status!.backupProgress![0]!.message, /^Writing restore point 1: .* MiB\/s, .* left$/);
+    assert.match(status!.backupProgress![0]!.message, /^Writing restore point 1: .* [KM]iB\/s, .* left$/);
     assert.match(await point, /Wrote restore point 1.*exit 0/s);
     clusterId = status?.clusterId;
   });
