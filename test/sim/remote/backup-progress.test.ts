@@ -65,6 +65,9 @@ for (const [what, configs] of [
       assertNear(middle.total, records * recordBytes, 9e6);
       assertNear(middle.perSecond, bytesPerSecond, 0.4 * bytesPerSecond);
       assertNear(middle.remainingMs, middle.realLeftMs, 20_000);
+      for (const { done, total, realLeftMs } of seen)
+        if (done > 1e6 && realLeftMs > 20_000)
+          assert.ok(done < total, `no byte is left ${realLeftMs} ms before the end`);
     },
     withSmallObjects,
   );

@@ -26,7 +26,8 @@ export class PointMeter {
   watching(ask: SurveyContext['ask']): SurveyContext['ask'] {
     return async (broker, request) => {
       const response = await ask(broker, request);
-      if (response === undefined) return undefined;
+      // A step of the cut has no figures. The controller repeats `greet` while the saves run.
+      if (response === undefined || request.cutStep !== '') return response;
       this.#doneBytes += response.copiedBytes;
       this.#reports.set(broker, { leftBytes: response.leftBytes, atMs: this.#clock.monotonic() });
       this.#pace.sample(this.#doneBytes);
