@@ -217,8 +217,12 @@ export class Housekeeping {
     await this.#store.deleteRecordsBefore(stored, start, 'retention');
     if (isOutdated()) return 0;
     // The records are deleted for clients. The first pass after the save of the restore point frees their space.
-    if (stored.cutStartOffset < start && !isNearlyFull(this.#store)) return 0;
-    return (await log.steps.run(() => this.#dropBelow(stored, start, permit))) ?? 0;
+    // Segments from before its cut go now, because the next point may follow before any pass.
+    const isHeld = stored.cutStartOffset < start && !isNearlyFull(this.#store);
+    const freeCount = log.segmentIndexFor(stored.cutStartOffset);
+    if (isHeld && freeCount === 0) return 0;
+    const end = isHeld ? (log.segments[freeCount]!.baseOffset as Offset) : start;
+    return (await log.steps.run(() => this.#dropBelow(stored, end, permit))) ?? 0;
   }
 
   async #dropBelow(stored: StoredPartition, start: Offset, permit: Permit): Promise<number> {

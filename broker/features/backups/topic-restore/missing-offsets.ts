@@ -9,7 +9,7 @@ import type { ListedPoint } from '../../bucket/rules/point-key.ts';
 import type { SavedLog } from '../../bucket/rules/points/saved-log-format.ts';
 import { listObjects } from '../restore/object-listings.ts';
 import type { JoinedObject } from '../rules/restore/joined-objects.ts';
-import { firstWholeOffset, hasObjects, validPartsOf } from '../rules/saved-log.ts';
+import { firstWholeOffset, startAtPoint, validPartsOf } from '../rules/saved-log.ts';
 import type { BrokerBucket } from './saved-records.ts';
 
 export interface TopicOfPoint {
@@ -43,14 +43,17 @@ export async function missingOffsets(
     }
     if (ports.timers.budget.isSpent()) await ports.timers.budget.nextSlice();
     return (
-      firstWholeOffset(saved, validPartsOf(saved, listings.get(key)!, saved.startOffset)) - saved.startOffset
+      firstWholeOffset(saved, validPartsOf(saved, listings.get(key)!, saved.startOffset)) -
+      startAtPoint(saved)
     );
   };
   const missingOf = async ({ listed, topicId }: TopicOfPoint): Promise<number> => {
     const point = isLate() ? undefined : await store.readPartly(listed);
     if (point === undefined) return -1;
     let sum = 0;
-    const partitions = point.partitions.filter((saved) => saved.topicId === topicId && hasObjects(saved));
+    const partitions = point.partitions.filter(
+      (saved) => saved.topicId === topicId && startAtPoint(saved) < saved.filesOffset,
+    );
     await processInParallel(partitions, listingsInFlight, async (saved) => {
       const missing = await missingIn(saved);
       sum += missing;

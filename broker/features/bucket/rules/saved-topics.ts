@@ -24,7 +24,7 @@ export interface SavedTopic {
   readonly partitions: number;
   /** The end offset minus the start offset, summed over all partitions. */
   readonly offsets: number;
-  /** True if tiered objects have some of these offsets. */
+  /** True if tiered objects have some of these offsets, or had earlier ones at the cut. */
   readonly hasObjects: boolean;
   /** See `newestRecordMs`. */
   readonly newestMs: number;
@@ -47,7 +47,9 @@ export function savedTopicsOf(point: RestorePoint, writer: PointWriter | undefin
       isDeleted: isDeleted(topic),
       partitions: topic.partitions.length,
       offsets: (saved.get(topic.id) ?? []).reduce((sum, one) => sum + one.endOffset - one.startOffset, 0),
-      hasObjects: (saved.get(topic.id) ?? []).some((one) => one.startOffset < one.filesOffset),
+      hasObjects: (saved.get(topic.id) ?? []).some(
+        (one) => one.startOffset < one.filesOffset || one.startAtCut >= 0,
+      ),
       newestMs: newestRecordMs(point.timeMs, writer, saved.get(topic.id) ?? []),
     }),
   );

@@ -10,6 +10,10 @@ for (const [title, story] of [
   ['a nearly full disk frees deleted records, and the controller cuts again', stories.deletionOnFullDisk],
   ['deleted records leave the disk a minute after their point has failed', stories.deletionDuringFailedPoint],
   ['a restore names the tiered records that were deleted after the cut', stories.deletionOfTieredRecords],
+  [
+    'the list of points counts a tiered log that was emptied after the cut',
+    stories.deletionOfAllTieredRecords,
+  ],
   ['newer objects add no first transaction to a restored cluster', stories.clusterAfterFirstTransaction],
   [
     'the restore of a deleted topic warns if newer objects add a transaction',
@@ -23,3 +27,12 @@ for (const [title, story] of [
   ],
 ] as const)
   scenario(title, story, stories.prepare);
+
+scenario(
+  'points that follow each other free the segments of earlier cuts',
+  stories.deletionsDuringTwoPoints,
+  (fixture) => {
+    stories.prepare(fixture);
+    fixture.cluster.settings.push('log.retention.check.interval.ms=300000');
+  },
+);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type CutContext, PointCut } from '../../../../broker/features/backups/points/point-cut.ts';
 import { deleteTopics } from '../../../../client/admin/admin.ts';
+import { savedTopics } from '../../../../client/admin/topic-restore.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import { savePartitionsResponse } from '../../../../common/protocol/generated/save-partitions.ts';
@@ -124,6 +125,24 @@ export async function deletionOnFullDisk(fixture: TieredFixture): Promise<void> 
   assert.equal(await committed(fixture), 3, 'the controller has cut again');
 }
 
+/** No retention check may fall between the two points. */
+export async function deletionsDuringTwoPoints(fixture: TieredFixture): Promise<void> {
+  await fixture.cluster.create(orders, [3], { ...oneReplica, 'segment.ms': '1000' });
+  for (let segments = 0; segments < 3; segments++) {
+    await fixture.write(2);
+    await fixture.sleep(3_000);
+  }
+  for (const start of [0, 2]) {
+    const finish = await beginPoint(fixture, start);
+    assert.equal(firstOnDisk(fixture), 0);
+    await fixture.deleteBefore(start + 2);
+    await fixture.sleep(4_000);
+    assert.equal(firstOnDisk(fixture), start, 'a point holds no segment from before its cut');
+    await finish();
+  }
+  await assertRestored(fixture, fixture.values.slice(2));
+}
+
 export async function deletionDuringFailedPoint(fixture: TieredFixture): Promise<void> {
   const { cluster, bucket } = fixture;
   await cluster.create(orders, [(cluster.controller % 3) + 1], oneReplica);
@@ -139,6 +158,18 @@ export async function deletionDuringFailedPoint(fixture: TieredFixture): Promise
   assert.equal(firstOnDisk(fixture), 3, 'the segments go when the point has failed');
 }
 
+const listedAsMissing = async ({ admin }: TieredFixture): Promise<number[]> =>
+  (await savedTopics(admin.client, orders, true)).map(({ missingOffsets }) => missingOffsets);
+
+export async function deletionOfAllTieredRecords(fixture: TieredFixture): Promise<void> {
+  await fixture.cluster.create(orders, [3], { ...tiered, ...oneReplica });
+  await fixture.writeObjects(2, 3);
+  const finish = await beginPoint(fixture);
+  await fixture.deleteBefore(4);
+  await finish();
+  assert.deepEqual(await listedAsMissing(fixture), [4]);
+}
+
 export async function deletionOfTieredRecords(fixture: TieredFixture): Promise<void> {
   const { cluster } = fixture;
   await cluster.create(orders, [3], { ...tiered, ...oneReplica });
@@ -149,6 +180,7 @@ export async function deletionOfTieredRecords(fixture: TieredFixture): Promise<v
   const { missing } = await restoreOrders(fixture, { as: 'copy', allowsMissing: true });
   const named = 'a restore names the records that its point lacks';
   assert.deepEqual(missing, [{ partition: 0, from: 0, end: 2 }], named);
+  assert.deepEqual(await listedAsMissing(fixture), [2], 'the list of points counts them too');
   await assertRestored(fixture, fixture.values.slice(2));
   assert.match(
     cluster.warnings.join('\n'),
