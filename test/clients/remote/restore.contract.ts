@@ -215,7 +215,9 @@ export async function restoreStory(context: TestContext, stage: RestoreStage): P
   Object.assign(process.env, stage.bucket.env);
   const uploadsSoon = ['--set', 'log.retention.check.interval.ms=500'];
   const old = await newNodes(stage.bucket, [...scramArguments('alice', 'alice-secret'), ...uploadsSoon]);
-  const nodes = await newNodes(stage.bucket);
+  // An estimate of the offset gap would bring the objects into the cache, so the consumer would meet no fault of the bucket.
+  const fixedGap = stage.faults === undefined ? [] : ['--set', 'caudal.log.offset.gap=10000'];
+  const nodes = await newNodes(stage.bucket, fixedGap);
   context.after(() => Promise.all([...old, ...nodes].map((node) => node.remove())));
   const lost = await liveAndLose(stage, old);
   const { clusterId, point, ledger } = lost;
