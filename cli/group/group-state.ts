@@ -2,6 +2,7 @@
 import { nodeCrc32c } from '../../common/os/checksum.ts';
 import { nodeCompression } from '../../common/os/compression.ts';
 import type { DescribeGroupStatusResponseCommit } from '../../common/protocol/generated/describe-group-status.ts';
+import { offsetsBetween } from '../../common/protocol/history/offset-gaps.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { groupStatus } from '../../client/groups/group-control.ts';
 import type { GroupDescription, GroupMember } from '../../client/groups/group-description.ts';
@@ -25,7 +26,7 @@ export interface GroupPartition {
 export interface UncommittedPartition {
   readonly topic: string;
   readonly partition: number;
-  /** The end offset minus the start offset. Undefined if the partition has no leader. */
+  /** The end offset minus the start offset, without offset gaps. Undefined if the partition has no leader. */
   readonly offsets: number | undefined;
 }
 
@@ -86,7 +87,7 @@ async function uncommittedOf(
     for (const { partition } of view?.route.partitions ?? []) {
       const log = view!.logs.get(partition);
       if (!known.has(`${partition} ${topic}`))
-        found.push({ topic, partition, offsets: log && log.end - log.start });
+        found.push({ topic, partition, offsets: log && offsetsBetween(log.gaps, log.start, log.end) });
     }
   }
   return found.sort(byTopicAndPartition);

@@ -22,6 +22,9 @@ export interface RunOptions extends BucketOptions {
   readonly cloneCredentials?: string;
 }
 
+const gapNote =
+  'Each partition will skip at least 10,000 offsets, so that a Spark or Flink job misses no new record. To change that, start the brokers with caudal.log.offset.gap.';
+
 /** The JSON output has all. */
 const listedMax = 20;
 
@@ -72,7 +75,7 @@ function textOf(result: RestoreResult, isByTime: boolean): string {
     ...(others.length === 0
       ? []
       : [`Start the other brokers (${others.join(', ')}) with empty folders. Each downloads its replicas.`]),
-    ...(cloneOf === null ? ['Then restart all producers.'] : []),
+    ...(cloneOf === null ? ['Then restart all producers.', gapNote] : []),
   ];
   return lines.map((line) => `${printable(line)}\n`).join('');
 }

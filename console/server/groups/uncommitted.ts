@@ -1,4 +1,5 @@
 /** The partitions that the lag of a group leaves out, because the group has never committed in them. */
+import { offsetsBetween } from '../../../common/protocol/history/offset-gaps.ts';
 import type { UncommittedPart } from '../../api/groups.ts';
 import type { ClusterSnapshot, SampledGroup } from '../sampler/snapshot.ts';
 
@@ -15,10 +16,10 @@ export function uncommittedOf(
   let offsets = 0;
   for (const name of new Set([...byTopic.keys(), ...assignedTopics])) {
     const committed = new Set(byTopic.get(name)?.map(({ partition }) => partition));
-    for (const { partition, start, end } of topics.get(name)?.partitions ?? []) {
+    for (const { partition, start, end, gaps } of topics.get(name)?.partitions ?? []) {
       if (committed.has(partition)) continue;
       partitionCount++;
-      if (start !== undefined && end !== undefined) offsets += end - start;
+      if (start !== undefined && end !== undefined) offsets += offsetsBetween(gaps, start, end);
     }
   }
   return partitionCount === 0 ? undefined : { partitionCount, offsets: BigInt(offsets).toString() };

@@ -78,7 +78,10 @@ test('a running cluster is cloned, loses its bucket only with the token, takes i
   const refusal = await caudal(first, restoring);
   const [, confirmation] =
     /^1 .*production, is alive.*--clone-from.* add (--take-over \S+)/s.exec(refusal) ?? assert.fail(refusal);
-  assert.match(await caudal(first, `${restoring} ${confirmation}`), /^0 Restored .*written by production/s);
+  assert.match(
+    await caudal(first, `${restoring} ${confirmation}`),
+    /^0 Restored .*written by production.*caudal\.log\.offset\.gap/s,
+  );
   const failure = await caudal(first, 'restore point');
   assert.match(failure, /^1 .*Another cluster was restored.*`caudal restore point --adopt-bucket`/);
   assert.doesNotMatch(failure, /disk/);

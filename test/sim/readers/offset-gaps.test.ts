@@ -1,5 +1,6 @@
 /** After a loss, a log continues after an offset gap. So a reader with its own position skips nothing, and no lag counts the gap. */
 import assert from 'node:assert/strict';
+import { groupState } from '../../../cli/group/group-state.ts';
 import { lagIn } from '../../../cli/group/lag.ts';
 import { TopicLogs } from '../../../cli/group/topic-logs.ts';
 import { topicCommand } from '../../../cli/restore/topic.ts';
@@ -7,7 +8,8 @@ import { electionResults } from '../../../cli/topic/elect-leader.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { restoreTopic } from '../../../client/admin/topic-restore.ts';
-import { commitOffsets } from '../../../client/groups/group-offsets.ts';
+import { describeGroup } from '../../../client/groups/group-description.ts';
+import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { listEndsWithGaps } from '../../../client/offsets.ts';
 import type { GapSpan } from '../../../common/protocol/history/offset-gaps.ts';
 import { ClusterClient } from '../../support/wire/cluster-client.ts';
@@ -226,6 +228,60 @@ mirrorStory(
     await takeRestorePoint(side.cluster);
     await restore(side);
     assert.deepEqual((await gapsOf(side)).at(-1), { from: 514, end: 524 });
+  },
+  withBucket,
+);
+
+mirrorStory(
+  'the restore of a topic skips the offsets that newer points have under its name',
+  async ({ source: side }) => {
+    await side.create(orders, 1, { 'caudal.offset.gap': '10' });
+    await write(side, ['saved']);
+    const { number: point } = await takeRestorePoint(side.cluster);
+    await writeSteadily(side, 10);
+    await takeRestorePoint(side.cluster);
+    await side.admin.deleteTopic();
+    await restoreTopic(side.cluster, { topic: orders, point });
+    assert.deepEqual(await gapsOf(side), [{ from: 1, end: 511 }]);
+
+    // The restored topic has another id than its origin.
+    await write(side, fresh);
+    await takeRestorePoint(side.cluster);
+    await side.admin.deleteTopic();
+    await restoreTopic(side.cluster, { topic: orders, point });
+    assert.deepEqual(await gapsOf(side), [{ from: 1, end: 524 }]);
+  },
+  { source: { hasBucket: true, settings: [...settings, 'caudal.remote.recovery.window.ms=86400000'] } },
+);
+
+mirrorStory(
+  'if the bucket is too slow to show the rate, the gap is as long as the log',
+  async ({ source: side }) => {
+    await side.create(orders, 1, { 'remote.storage.enable': 'true' });
+    await writeSteadily(side, 300);
+    await takeRestorePoint(side.cluster);
+    side.bucket!.latencyMs = 4_000;
+    await restore(side);
+    assert.deepEqual(await gapsOf(side), [{ from: 15_000, end: 30_000 }]);
+  },
+  { source: { hasBucket: true, settings: [...settings, 'log.retention.check.interval.ms=1000'] } },
+);
+
+mirrorStory(
+  'a partition in which a group has never committed does not count its gap as unread',
+  async ({ source: side }) => {
+    await side.create(orders, 2);
+    await write(side, ['unread']);
+    await saveAndRestore(side);
+    const committed = [{ topic: orders, partition: 1, offset: 0 }];
+    await commitOffsets(side.cluster, 'billing', committed);
+    const { uncommitted } = await groupState(
+      side.cluster,
+      await describeGroup(side.cluster, 'billing'),
+      await committedOffsets(side.cluster, 'billing'),
+      new TopicLogs(side.cluster),
+    );
+    assert.deepEqual(uncommitted, [{ topic: orders, partition: 0, offsets: 1 }]);
   },
   withBucket,
 );

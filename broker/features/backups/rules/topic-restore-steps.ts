@@ -53,11 +53,17 @@ export interface PlannedRestore {
   readonly configs: ConfigValues;
 }
 
+interface Publication {
+  /** The leaders of these epochs have reported that their partitions are filled. */
+  readonly leaderEpochs: readonly number[];
+  /** By partition, an offset that a topic with this name has reached. */
+  readonly knownEnds?: readonly number[];
+}
+
 export type TopicRestoreStep =
   | ({ readonly kind: 'create' } & PlannedRestore)
   | { readonly kind: 'progress'; readonly restoredOffsets: number; readonly problem: string }
-  /** The leaders of these epochs have reported that their partitions are filled. */
-  | { readonly kind: 'publish'; readonly restoredOffsets: number; readonly leaderEpochs: readonly number[] }
+  | ({ readonly kind: 'publish'; readonly restoredOffsets: number } & Publication)
   | { readonly kind: 'fail'; readonly problem: string }
   | { readonly kind: 'forget' };
 
@@ -86,7 +92,7 @@ function stepRecords(view: ControllerView, restore: TopicRestore, step: TopicRes
   if (step.kind === 'progress' && phase === 'copying')
     return [topicRestoreRecord({ ...restore, restoredOffsets: step.restoredOffsets, problem: step.problem })];
   if (step.kind === 'publish' && phase === 'copying')
-    return publicationRecords(view, { ...restore, restoredOffsets: step.restoredOffsets }, step.leaderEpochs);
+    return publicationRecords(view, { ...restore, restoredOffsets: step.restoredOffsets }, step);
   return [];
 }
 
@@ -175,7 +181,7 @@ function placedPartitions(
 function publicationRecords(
   { image, configs }: ControllerView,
   restore: TopicRestore,
-  leaderEpochs: readonly number[],
+  { leaderEpochs, knownEnds = [] }: Publication,
 ): MetadataRecord[] {
   const { name, plan } = restore;
   const topic = image.topics.deleted.get(plan!.topicId);
@@ -192,7 +198,11 @@ function publicationRecords(
   const gaps = (restore.order.source === name ? [...topic.partitions.keys()] : [])
     .filter((index) => getsOffsetGap(published, index, config))
     .map((index) =>
-      dueGapRecord(topic, index, { sinceMs: restoredOffsets[index]!.timeMs, beginsEpoch: true }),
+      dueGapRecord(topic, index, {
+        sinceMs: restoredOffsets[index]!.timeMs,
+        knownEnd: knownEnds[index] ?? 0,
+        beginsEpoch: true,
+      }),
     );
   return [
     ...gaps,

@@ -29,11 +29,12 @@ import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import type { TopicRestoreStep } from '../rules/topic-restore-steps.ts';
 import { failureStep, stepAfterReports } from '../rules/topic-restore/fill-progress.ts';
-import { type PlanningContext, planTopicRestore } from './topic-plan.ts';
+import { knownEndsOf, type PlanningContext, planTopicRestore } from './topic-plan.ts';
 
 export interface TopicRestoreDriverOptions extends PlanningContext {
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly controller: ControllerGate;
+  readonly usesGaps: () => boolean;
   readonly isActive: () => boolean;
   /** Resolves to undefined if the broker does not answer. */
   readonly ask: (
@@ -136,7 +137,17 @@ export class TopicRestoreDriver {
   async #fill(restore: TopicRestore, topic: TopicImage): Promise<TopicRestoreStep | undefined> {
     const planned = restoredOffsetsOf(this.#options.metadata.image(), restore.name);
     const reports = await this.#askLeaders(topic);
-    return stepAfterReports(restore, planned, topic.partitions, reports);
+    const step = stepAfterReports(restore, planned, topic.partitions, reports);
+    if (step?.kind !== 'publish' || restore.name !== restore.order.source) return step;
+    if (!this.#options.usesGaps()) return step;
+    try {
+      return { ...step, knownEnds: await knownEndsOf(this.#options, restore) };
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError)) throw error;
+      const problem = `the bucket fails (${error.code})`;
+      if (problem === restore.problem) return undefined;
+      return { kind: 'progress', restoredOffsets: step.restoredOffsets, problem };
+    }
   }
 
   async #askLeaders({ id, partitions }: TopicImage): Promise<FillPartitionsResponsePartition[]> {

@@ -68,6 +68,23 @@ export async function planTopicRestore(
   return { plan: { ...plan, isCut: listed.isCut === true && !mayBeTorn }, configs, partitions };
 }
 
+/**
+ * By partition, the highest end that the points know of any topic with this name. The offset gap must pass it, because a reader of
+ * that name may be there. Rejects with ObjectStoreError.
+ */
+export async function knownEndsOf(
+  { bucket, catalog }: PlanningContext,
+  { name }: TopicRestore,
+): Promise<number[]> {
+  const ends: number[] = [];
+  for (const [topicId, [newest]] of Map.groupBy(await catalog.named(name), (one) => one.topicId)) {
+    const point = await bucket.store.readPartly(newest!.listed);
+    for (const saved of point?.partitions ?? [])
+      if (saved.topicId === topicId) ends[saved.index] = Math.max(ends[saved.index] ?? 0, saved.endOffset);
+  }
+  return ends;
+}
+
 /** Extends a tiered partition by the objects that were uploaded after its point. The start moves past lost and invalid objects. */
 export async function continued(bucket: BrokerBucket, inPoint: SavedLog): Promise<SavedLog> {
   if (!inPoint.isTiered) return inPoint;

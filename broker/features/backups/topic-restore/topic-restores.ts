@@ -64,6 +64,7 @@ export class TopicRestores {
       catalog,
       metadata,
       controller,
+      usesGaps: () => options.config().caudalLogOffsetGap !== 0,
       isActive: () => options.isActiveController() && !calls.isClosed,
       ask: (broker, request) =>
         this.#brokers.ask(broker, fillPartitionsApi, request, (own) => this.jobs.answer(own)),

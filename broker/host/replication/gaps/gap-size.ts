@@ -42,30 +42,38 @@ const offsetBefore = ({ spans }: OffsetGaps, end: number, count: number): number
     end - count,
   );
 
-/** A batch that cannot be read gives no rate. */
+/** If too few batches can be read to show a rate, the gap gets as long as the log. A short one could hide new records silently. */
 async function lostOffsets(reader: ColdReader, log: PartitionLog, facts: GapFacts): Promise<number> {
   const { gaps = noGaps, nowMs } = facts;
   const { writtenOffset: end, logStartOffset } = log;
   const sinceMs = gaps.due?.sinceMs ?? -1;
   let lastMs: number | undefined;
   let most = 0;
+  let measuredMs = 0;
+  let hasFailed = false;
   for (let count = 1, limit: number = end; limit > logStartOffset; count *= 4) {
     const from = Math.max(logStartOffset, offsetBefore(gaps, end, count));
     let sample: { readonly offset: number; readonly timeMs: number } | undefined;
-    await visitBatches(reader, log, { from, limit }, (bytes, at) => {
+    // A read of the bucket that was given up returns no batch.
+    let isGivenUp = log.isRemote(from) && from < limit;
+    const isRead = await visitBatches(reader, log, { from, limit }, (bytes, at) => {
+      isGivenUp = false;
       if (isControlBatch(bytes, at) || batchRecordsCount(bytes, at) === 0) return true;
       sample = { offset: batchBaseOffset(bytes, at), timeMs: batchNewestTime(bytes, at) };
       return false;
     });
+    hasFailed ||= isGivenUp || !isRead;
     limit = Math.min(limit, from);
     if (sample === undefined) continue;
     lastMs ??= sample.timeMs;
     const lostMs = Math.max(windowMsMin, nowMs - (sinceMs < 0 ? lastMs : sinceMs));
-    const spanMs = Math.max(windowMsMin, lastMs - sample.timeMs);
+    measuredMs = lastMs - sample.timeMs;
+    const spanMs = Math.max(windowMsMin, measuredMs);
     most = Math.max(most, offsetsBetween(gaps, sample.offset, end) * Math.min(stretchMax, lostMs / spanMs));
-    if (lastMs - sample.timeMs >= lostMs) break;
+    if (measuredMs >= lostMs) break;
   }
-  return most;
+  if (!hasFailed || measuredMs >= windowMsMin) return most;
+  return Math.max(most, offsetsBetween(gaps, logStartOffset, end) / margin);
 }
 
 /** Returns the gap after which this log would continue. It also passes the earlier gaps that the log has missed. */
