@@ -1,9 +1,10 @@
 /** Computes the offsets that `consume` reads from each partition: start offset, and end offset with `--exit` or `--until`. */
 import { errorCode } from '../../common/protocol/error-codes.ts';
+import { offsetBefore, type OffsetGaps } from '../../common/protocol/history/offset-gaps.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { PartitionRange } from '../../client/consumer.ts';
 import { ApiError } from '../../client/errors.ts';
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets.ts';
+import { earliestTimestamp, latestTimestamp, listEndsWithGaps, listOffsets } from '../../client/offsets.ts';
 import { CommandError } from '../terminal/failure.ts';
 import type { StartPosition } from './start-position.ts';
 
@@ -20,6 +21,7 @@ export interface RangeQuery {
 export interface LogEnds {
   readonly start: number;
   readonly end: number;
+  readonly gaps?: OffsetGaps | undefined;
 }
 
 export async function rangesOf(cluster: Cluster, query: RangeQuery): Promise<PartitionRange[]> {
@@ -30,8 +32,10 @@ export async function rangesOf(cluster: Cluster, query: RangeQuery): Promise<Par
   const ends = await ask(latestTimestamp);
   const byTime = from.kind === 'timestamp' ? await ask(from.timestampMs) : undefined;
   const endsByTime = until?.kind === 'timestamp' ? await ask(until.timestampMs) : undefined;
+  const withGaps = from.kind === 'newest' ? await listEndsWithGaps(cluster, topic, partitions) : undefined;
   return partitions.map((partition) => {
-    const log = { partition, start: starts.get(partition) ?? 0, end: ends.get(partition) ?? 0 };
+    const gaps = withGaps?.get(partition)?.gaps;
+    const log = { start: starts.get(partition) ?? 0, end: ends.get(partition) ?? 0, gaps };
     const start = positionIn(log, from, byTime?.get(partition));
     if (start < log.start || start > log.end) {
       throw new CommandError(
@@ -52,7 +56,7 @@ export function positionIn(log: LogEnds, from: StartPosition, byTime: number | u
     case 'end':
       return log.end;
     case 'newest':
-      return Math.max(log.start, log.end - from.count);
+      return Math.max(log.start, offsetBefore(log.gaps, log.end, from.count));
     case 'timestamp':
       return byTime === undefined || byTime < 0 ? log.end : byTime;
     case 'offset':

@@ -8,13 +8,11 @@ import { describeTiers, type PartitionTiers } from '../../client/admin/tiers.ts'
 import { logSizes } from '../../client/admin/log-sizes.ts';
 import { earliestTimestamp, listEndsWithGaps, listOffsets } from '../../client/offsets.ts';
 import type { TopicRoute } from '../../client/route.ts';
-import type { OffsetGaps } from '../../common/protocol/history/offset-gaps.ts';
 
 export interface TopicLog extends LogEnds {
   /** Undefined if the leader does not return it. */
   readonly sizeBytes: number | undefined;
   readonly tiers?: PartitionTiers | undefined;
-  readonly gaps?: OffsetGaps | undefined;
 }
 
 export interface TopicView {

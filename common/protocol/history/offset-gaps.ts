@@ -86,6 +86,13 @@ export function offsetsBetween(gaps: OffsetGaps | undefined, from: number, end: 
   return count;
 }
 
+/** Goes back from `end` by `count` offsets that are in no gap. */
+export const offsetBefore = (gaps: OffsetGaps | undefined, end: number, count: number): number =>
+  (gaps?.spans ?? []).reduceRight(
+    (at, gap) => (at < gap.end && gap.end <= end ? at - gap.end + gap.from : at),
+    end - count,
+  );
+
 /** Returns [from, end) without the gaps at its two ends. */
 export function withoutOuterGaps(gaps: OffsetGaps | undefined, from: number, end: number): GapSpan {
   const spans = gaps?.spans ?? [];

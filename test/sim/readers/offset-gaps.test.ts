@@ -1,5 +1,6 @@
 /** After a loss, a log continues after an offset gap. So a reader with its own position skips nothing, and no lag counts the gap. */
 import assert from 'node:assert/strict';
+import { rangesOf } from '../../../cli/consume/ranges.ts';
 import { groupState } from '../../../cli/group/group-state.ts';
 import { lagIn } from '../../../cli/group/lag.ts';
 import { TopicLogs } from '../../../cli/group/topic-logs.ts';
@@ -112,6 +113,18 @@ scenario(
     assert.equal(await actors.client.write(2, 'value'), 10_108, 'a clean election skips nothing');
   },
 );
+
+scenario('the newest records that the command consumes reach back before a gap', async (actors) => {
+  const { cluster } = actors;
+  await withShortReplica(actors);
+  await setGap(cluster, 100);
+  await electOther(actors);
+  await writeRecords(actors, 2);
+  const query = { topic: orders, partitions: [0], until: undefined, readCommitted: false };
+  const startOf = async (count: number): Promise<number | undefined> =>
+    (await rangesOf(cluster.client.cluster, { ...query, from: { kind: 'newest', count } }))[0]?.start;
+  assert.deepEqual([await startOf(2), await startOf(3), await startOf(50)], [102, 1, 0]);
+});
 
 scenario('the plan of an election names the gap, or warns if it is off', async (actors) => {
   const { cluster, admin } = actors;

@@ -6,6 +6,7 @@
 import {
   type GapSpan,
   noGaps,
+  offsetBefore,
   type OffsetGaps,
   offsetsBetween,
 } from '../../../../common/protocol/history/offset-gaps.ts';
@@ -34,13 +35,6 @@ export interface GapFacts {
   readonly setting: number;
   readonly nowMs: number;
 }
-
-/** Goes back from `end` by `count` offsets that are in no gap. */
-const offsetBefore = ({ spans }: OffsetGaps, end: number, count: number): number =>
-  spans.reduceRight(
-    (at, gap) => (at < gap.end && gap.end <= end ? at - gap.end + gap.from : at),
-    end - count,
-  );
 
 /** If too few batches can be read to show a rate, the gap gets as long as the log. A short one could hide new records silently. */
 async function lostOffsets(reader: ColdReader, log: PartitionLog, facts: GapFacts): Promise<number> {
