@@ -315,6 +315,7 @@ export const brokerBucketConfigDefinitions = [
     valid: { min: 1 },
     importance: 'medium',
     scope: 'cluster-wide',
-    documentation: 'Throttles the downloads of this broker from the bucket.',
+    documentation:
+      'Throttles the downloads of this broker from the bucket. It does not limit the restore of a cluster.',
   },
 ] as const;
