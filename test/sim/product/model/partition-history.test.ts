@@ -5,7 +5,7 @@ import { PartitionHistory } from './partition-history.ts';
 import type { WrittenRecord } from './written-records.ts';
 
 function electEmptyLog(history: PartitionHistory, leaderEpoch: number, cutEpoch: number): void {
-  const log = { segments: [], logStartOffset: 0, logEndOffset: 0, writtenOffset: 0 };
+  const log = { segments: [], epochs: { starts: [] }, logStartOffset: 0, logEndOffset: 0, writtenOffset: 0 };
   const leader = { leaderEpoch, highWatermark: 0, stored: { log } };
   const mirror = { partitions: [{ cuts: [{ offset: 0, leaderEpoch: cutEpoch }] }] };
   history.follow(leader as never, {} as never, { image: { mirror, partitions: [] } } as never);
