@@ -65,6 +65,11 @@ test('a broker is overloaded if requests wait for it, however busy its CPU is', 
   assert.match(rowOf({ busyShare: 0.8, lagMs: 80 }), /- +OVERLOADED$/, 'a broker of release 0.5.0');
 });
 
+test('a slow broker has a note, also while it is idle', () => {
+  const brokers = [describeBalanceResponseBroker({ isMeasured: true, speed: 0.25 })];
+  assert.match(loadBlocks(describeBalanceResponse({ brokers }))[0]!, / slow: it counts as 25% of its size$/m);
+});
+
 test('a calm cluster adds no text, and a cluster without reports has no table of loads', () => {
   const old = describeBalanceResponseMove({ topic: 'orders', state: 'done', ageMs: 3_600_000 });
   const balance = describeBalanceResponse({ brokers: [describeBalanceResponseBroker()], moves: [old] });

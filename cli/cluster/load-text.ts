@@ -73,6 +73,7 @@ export function loadBlocks({ brokers }: DescribeBalanceResponse): string[] {
       const note = [
         broker.isDrained ? 'drained' : '',
         isOverloaded(broker) ? 'OVERLOADED' : '',
+        broker.speed < 1 ? `slow: it counts as ${percentText(broker.speed)} of its size` : '',
         noteOf(broker, meanLevel),
       ]
         .filter(Boolean)

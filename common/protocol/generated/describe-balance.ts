@@ -131,13 +131,15 @@ export interface DescribeBalanceResponseBroker {
   waitShare: number;
   /** From 0 to 1: the used part of what its disk can do; -1: unknown. */
   diskBusyShare: number;
+  /** Below 1, it is a slow broker: the balancer counts it as so large a part of its size. */
+  speed: number;
   /** The highest load first. */
   busiest: DescribeBalanceResponseShare[];
   unknownTags?: UnknownTag[];
 }
 
 export function describeBalanceResponseBroker(fields: Partial<DescribeBalanceResponseBroker> = {}): DescribeBalanceResponseBroker {
-  return { brokerId: 0, rack: null, isMeasured: false, isSteady: false, isFilling: false, busyShare: 0, lagMs: 0, capacity: 1, load: 0, fixedLoad: 0, bytesInPerSecond: 0, bytesOutPerSecond: 0, replicas: 0, leaders: 0, usedBytes: -1, totalBytes: -1, copyBytes: 0, uploadedBytes: 0, isDrained: false, waitShare: -1, diskBusyShare: -1, busiest: [], ...fields };
+  return { brokerId: 0, rack: null, isMeasured: false, isSteady: false, isFilling: false, busyShare: 0, lagMs: 0, capacity: 1, load: 0, fixedLoad: 0, bytesInPerSecond: 0, bytesOutPerSecond: 0, replicas: 0, leaders: 0, usedBytes: -1, totalBytes: -1, copyBytes: 0, uploadedBytes: 0, isDrained: false, waitShare: -1, diskBusyShare: -1, speed: 1, busiest: [], ...fields };
 }
 
 export function readDescribeBalanceResponseBroker(reader: Reader, version: number): DescribeBalanceResponseBroker {
@@ -167,6 +169,7 @@ export function readDescribeBalanceResponseBroker(reader: Reader, version: numbe
   let isDrained: boolean = false;
   let waitShare: number = -1;
   let diskBusyShare: number = -1;
+  let speed: number = 1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -196,11 +199,17 @@ export function readDescribeBalanceResponseBroker(reader: Reader, version: numbe
         reader.endTag(outer);
         continue;
       }
+      if (tag === 4) {
+        const outer = reader.beginTag(size);
+        speed = reader.float64();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeBalanceResponseBroker = { brokerId, rack, isMeasured, isSteady, isFilling, busyShare, lagMs, capacity, load, fixedLoad, bytesInPerSecond, bytesOutPerSecond, replicas, leaders, usedBytes, totalBytes, copyBytes, uploadedBytes, isDrained, waitShare, diskBusyShare, busiest };
+  const value: DescribeBalanceResponseBroker = { brokerId, rack, isMeasured, isSteady, isFilling, busyShare, lagMs, capacity, load, fixedLoad, bytesInPerSecond, bytesOutPerSecond, replicas, leaders, usedBytes, totalBytes, copyBytes, uploadedBytes, isDrained, waitShare, diskBusyShare, speed, busiest };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -233,7 +242,8 @@ export function writeDescribeBalanceResponseBroker(writer: Writer, value: Descri
     const has1 = value.isDrained !== false;
     const has2 = value.waitShare !== -1;
     const has3 = value.diskBusyShare !== -1;
-    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    const has4 = value.speed !== 1;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (has3 ? 1 : 0) + (has4 ? 1 : 0) + (value.unknownTags?.length ?? 0));
     let unknown = 0;
     if (has0) {
       unknown = writer.unknownTags(value.unknownTags, unknown, 0);
@@ -258,6 +268,12 @@ export function writeDescribeBalanceResponseBroker(writer: Writer, value: Descri
       const tagged = writer.beginTag();
       tagged.float64(value.diskBusyShare);
       writer.endTag(3, tagged);
+    }
+    if (has4) {
+      unknown = writer.unknownTags(value.unknownTags, unknown, 4);
+      const tagged = writer.beginTag();
+      tagged.float64(value.speed);
+      writer.endTag(4, tagged);
     }
     writer.unknownTags(value.unknownTags, unknown, Infinity);
   }

@@ -314,6 +314,14 @@ export const mutants: readonly PlantedBug[] = [
     words: ['a broker with a slow disk'],
   },
   {
+    name: 'the status hides that a broker is slow',
+    file: `${folder}/status/broker-status.ts`,
+    find: 'capacity, speed,',
+    replace: 'capacity,',
+    expects: /the status does not name the slow broker/,
+    words: ['may lead nothing'],
+  },
+  {
     name: 'a slow disk is judged by the CPU',
     file: `${folder}/slow-brokers.ts`,
     find: 'diskBusyShare > busyShare',

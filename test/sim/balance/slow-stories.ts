@@ -74,6 +74,28 @@ slowStories.set('a drain gives no leaders to a slow broker', () => {
   assert.ok(cluster.partitions().every(({ replicas }) => replicas.every((id) => id !== 3)));
 });
 
+slowStories.set('a slow broker may lead nothing after a scale-down, and the status tells why', () => {
+  const cluster = withNeighbour(4);
+  const byDay = cluster.uses.get('orders')!;
+  const speeds = (): number[] => cluster.status!.brokers.slice(0, 3).map(({ speed }) => speed);
+  cluster.grow('abc');
+  cluster.run(hour);
+  cluster.slowness.delete(1);
+  cluster.uses.set('orders', { ...byDay, bytesPerSecond: () => 0 });
+  for (const id of [4, 5, 6]) cluster.configure(id, 'broker.drain', 'true');
+  cluster.run(2 * hour);
+  assert.deepEqual(cluster.leaderCounts(), { 1: 0, 2: 24, 3: 24, 4: 0, 5: 0, 6: 0 });
+  assert.deepEqual(
+    speeds().map((speed) => speed < 1),
+    [true, false, false],
+    'the status does not name the slow broker',
+  );
+  cluster.uses.set('orders', byDay);
+  cluster.run(4 * hour);
+  assert.deepEqual(speeds(), [1, 1, 1]);
+  assert.deepEqual(cluster.leaderCounts(), { 1: 16, 2: 16, 3: 16, 4: 0, 5: 0, 6: 0 });
+});
+
 slowStories.set('a neighbour that comes and goes moves the leaders once', () => {
   const cluster = withNeighbour(2.6);
   cluster.run(10 * minute);

@@ -30,7 +30,7 @@ export function brokerStatus(
   tally: BrokerTally,
   { isFilling, wasHot }: { readonly isFilling: boolean; readonly wasHot: boolean },
 ): BrokerStatus {
-  const { id, report, location, isSteady, cores: capacity } = tally;
+  const { id, report, location, isSteady, speed, cores: capacity } = tally;
   const broker = describeBalanceResponseBroker({
     ...(report && { isMeasured: report.isMeasured, busyShare: report.busyShare, lagMs: report.lagMs }),
     ...(report && { diskBusyShare: report.diskBusyShare, waitShare: report.waitShare }),
@@ -41,6 +41,7 @@ export function brokerStatus(
     isFilling,
     isDrained: isDraining(layout.facts.image, id),
     capacity,
+    speed,
   });
   const shares: { placed: Placed; load: number }[] = [];
   for (const placed of tally.partitions) {
