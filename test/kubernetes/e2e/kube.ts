@@ -78,19 +78,30 @@ export class Kube {
   }
 
   /** Returns an object as soon as it exists and `holds` is true. It asks without kubectl, since each process costs much CPU time. */
-  async until<T>(type: ResourceType, name: string, holds: (object: T) => boolean): Promise<T> {
+  async until<T>(
+    type: ResourceType,
+    name: string,
+    holds: (object: T) => boolean | Promise<boolean>,
+  ): Promise<T> {
     const path = objectPath(type, { namespace: this.namespace, name });
     const end = performance.now() + waitSeconds * 1000;
+    let last: unknown;
     while (performance.now() < end) {
       try {
-        const object = await this.#api.request<T>({ method: 'GET', path });
-        if (holds(object)) return object;
+        const object = await this.#api.request<T & { status?: object }>({ method: 'GET', path });
+        if (await holds(object)) return object;
+        last = object.status;
       } catch (error) {
         if (!(error instanceof KubeError)) throw error;
+        last = error.message;
       }
       await sleep(pollMs);
     }
-    throw new Error(`${type.kind} ${name} does not reach ${holds.toString()}\n${await this.describe()}`);
+    // A log of CI may keep only the first lines.
+    const goal = holds.toString().replaceAll(/\s+/g, ' ');
+    throw new Error(
+      `${type.kind} ${name} does not reach ${goal}\nThe last answer: ${JSON.stringify(last)}\n${await this.describe()}`,
+    );
   }
 
   /** Creates the namespace under test. It enforces the restricted Pod Security Standard. */
