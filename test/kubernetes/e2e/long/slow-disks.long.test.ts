@@ -96,7 +96,7 @@ describe('a cluster whose disks limit its load', { skip }, () => {
     const expanded = { resources: { requests: { storage: slowDiskSize } } };
     await kube.patch(`pvc/data-${clusterName}-1-0`, expanded);
     await kube.patch(brokers, { autoscale });
-    const { status } = await untilAtRestWith(kube, 6);
+    const { status } = await untilAtRestWith(kube, bootstrap, 6);
     assert.deepEqual(status?.brokers?.map(({ zone }) => zone).toSorted(), [...zones, ...zones].toSorted());
     assert.equal(await fieldOfAll('pvc', '.spec.resources.requests.storage'), '2Gi 1Gi 1Gi 2Gi 2Gi 2Gi');
     await ledger.writesEverywhere();
@@ -121,7 +121,7 @@ describe('a cluster whose disks limit its load', { skip }, () => {
 
   test('the load falls to a fifth of what three brokers carry, and three brokers leave', async () => {
     bulk.bytesPerSecondMax = rateOfThree / 5;
-    await untilAtRestWith(kube, 3);
+    await untilAtRestWith(kube, bootstrap, 3);
     await bulk.stop();
   });
 

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describeBalance } from '../../../../client/admin/balance/requests.ts';
 import type { DescribeBalanceResponse } from '../../../../common/protocol/generated/describe-balance.ts';
+import type { BrokerStatus } from '../../../../operator/api/v1alpha1/broker-cluster.ts';
 import { conditionOf } from '../../../../operator/runtime/conditions.ts';
 import { type BrokerCluster, brokerClusters } from '../../../../operator/runtime/resources.ts';
 import { clusterAt } from '../../../support/history/chaos-cluster.ts';
@@ -9,17 +10,28 @@ import { patienceMs } from '../../../support/patience.ts';
 import type { Kube } from '../kube.ts';
 import { clusterName } from '../resources.ts';
 
-export const untilAtRestWith = (kube: Kube, count: number): Promise<BrokerCluster> =>
+export const untilAtRestWith = (kube: Kube, bootstrap: string, count: number): Promise<BrokerCluster> =>
   kube.until<BrokerCluster>(
     brokerClusters,
     clusterName,
-    ({ status = {} }) =>
+    async ({ status = {} }) =>
       conditionOf(status.conditions, 'Ready')?.status === 'True' &&
       status.work === undefined &&
       status.autoscale?.desiredReplicas === count &&
       status.brokers?.length === count &&
-      status.brokers.every(({ leaders = 0 }) => leaders > 0),
+      (await eachLeadsOrIsSlow(status.brokers, bootstrap)),
   );
+
+/**
+ * On a shared machine, a broker can be slower than the others for some seconds. It then gives up its leaderships, and a drain gives it
+ * none. It gets them back only under load.
+ */
+async function eachLeadsOrIsSlow(brokers: readonly BrokerStatus[], bootstrap: string): Promise<boolean> {
+  const idle = brokers.filter(({ leaders = 0 }) => leaders === 0);
+  if (idle.length === 0) return true;
+  const slow = (await balanceAt(bootstrap)).brokers.filter(({ speed }) => speed < 1);
+  return idle.every(({ id }) => slow.some(({ brokerId }) => brokerId === id));
+}
 
 export async function balanceAt(bootstrap: string): Promise<DescribeBalanceResponse> {
   const cluster = clusterAt(bootstrap, patienceMs);

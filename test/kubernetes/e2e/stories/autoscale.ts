@@ -71,23 +71,26 @@ export function describeAutoscale(shared: StoryPlatform): void {
       await startWave('clicks');
       await kube.wait('jsonpath={.status.autoscale.desiredReplicas}=6', brokers);
       await startWave('views');
-      const { status } = await untilAtRestWith(kube, 6);
+      const { status } = await untilAtRestWith(kube, bootstrap, 6);
       assert.deepEqual(status?.brokers?.map(({ zone }) => zone).toSorted(), [...zones, ...zones].toSorted());
       await Promise.all(waves.map((wave) => wave.writesEverywhere()));
       const reports = (await balanceAt(bootstrap)).brokers;
+      // A slow broker may lead no partition, and counts as a smaller one.
       assert.deepEqual(
-        reports.filter(({ bytesInPerSecond }) => bytesInPerSecond === 0),
+        reports.filter(({ bytesInPerSecond, speed }) => bytesInPerSecond === 0 && speed === 1),
         [],
       );
       assert.deepEqual(new Set(reports.map(({ capacity }) => capacity)), new Set([cores]));
       const total = reports.reduce((sum, { load }) => sum + load, 0);
-      const shares = reports.map(
-        ({ brokerId, load }) => [brokerId, Math.round((100 * load) / total)] as const,
-      );
-      context.diagnostic(`percent of the load by broker: ${shares.join(' ')}`);
+      const shares = reports.map(({ brokerId, load, speed }) => ({
+        brokerId,
+        percent: Math.round((100 * load) / total),
+        speed,
+      }));
+      context.diagnostic(`shares of the load: ${JSON.stringify(shares)}`);
       // An even share is 17 %. The rates of partitions that have just moved are rough.
       assert.deepEqual(
-        shares.filter(([, percent]) => !(percent >= 5)),
+        shares.filter(({ percent, speed }) => !(percent >= 5 * speed)),
         [],
       );
       const scale = [
@@ -102,7 +105,7 @@ export function describeAutoscale(shared: StoryPlatform): void {
 
     test('the load falls: three brokers leave, and no acknowledged record of the peak is lost', async (context) => {
       await Promise.all(waves.map((wave) => wave.finish()));
-      const { metadata } = await untilAtRestWith(kube, 3);
+      const { metadata } = await untilAtRestWith(kube, bootstrap, 3);
       assert.equal(metadata.generation, 1, 'nobody has changed the spec');
       for (const wave of waves) context.diagnostic(`${await wave.verify()} records of a wave`);
     });
