@@ -7,7 +7,7 @@ export interface Failure {
   /** The files whose run repeats the failure. Usually one. */
   readonly files: readonly string[];
   readonly test: string;
-  /** The start of the error, in one line. */
+  /** The start of the error and of its causes, in one line. */
   readonly reason?: string;
   /** The name of the machine's fault that has caused it. */
   readonly fault?: string | undefined;
@@ -121,10 +121,7 @@ export class ResultCollector {
     const failure = {
       files: isOfProcess ? this.#suspects() : [this.#runningFile()],
       test: isOfProcess ? 'the shared process' : name,
-      reason: text
-        .split(/\n\s+at /)[0]!
-        .replaceAll(/\s+/g, ' ')
-        .slice(0, 300),
+      reason: reasonIn(text),
       fault: kill === undefined ? faultOf(thrown) : kill.fault,
     };
     this.#failures.push(failure);
@@ -159,6 +156,18 @@ export class ResultCollector {
 export function mayRepeat({ failures, hasHiddenError }: TestResults): boolean {
   return !hasHiddenError && failures.length > 0 && failures.every(({ fault }) => fault !== undefined);
 }
+
+/** A Violation only names its guarantee. Its cause says what was wrong, and a reader of CI may see nothing else. */
+const reasonIn = (inspected: string): string =>
+  inspected
+    .split('[cause]: ', 3)
+    .map((error) =>
+      error
+        .split(/\n\s+at /)[0]!
+        .replaceAll(/\s+/g, ' ')
+        .slice(0, 300),
+    )
+    .join(' Cause: ');
 
 /** Node reports the death of a process only as "test failed". */
 function exitOf(error: unknown): string | undefined {

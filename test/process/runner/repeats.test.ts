@@ -61,6 +61,14 @@ async function outcomeOf(
   return { code, output: stdout.toString(), repeated };
 }
 
+test('the last lines show the cause of a violation', async (t) => {
+  const { output } = await outcomeOf(t, {
+    twice: `test('read', () => mustHold('each record is there once', () => assert.deepEqual(['7 is there twice'], [])));`,
+  });
+  const reason = output.trimEnd().split('\n').at(-3);
+  assert.match(reason!, /Violation: each record is there once Cause: AssertionError.*7 is there twice/);
+});
+
 test('one lost record, on the first attempt only, fails the run', async (t) => {
   const { code, output, repeated } = await outcomeOf(t, {
     lost: `test('all records are there', () => assert.deepEqual([0, 1, 3], [0, 1, 2, 3]));`,
