@@ -1,7 +1,20 @@
 /** A client outside of Kubernetes, through which tests check brokers and topics like a user. */
 import kafkajs from 'kafkajs';
+import { untilPasses } from '../../support/until.ts';
 
 const { ConfigResourceTypes, Kafka, logLevel } = kafkajs;
+
+/** The balancer may move a leader at any time. Other admin clients ask again after these errors, but that of kafkajs does not. */
+const movedLeaderErrors: ReadonlySet<string> = new Set([
+  'NOT_LEADER_FOR_PARTITION',
+  'LEADER_NOT_AVAILABLE',
+  'OFFSET_NOT_AVAILABLE',
+  'NOT_COORDINATOR_FOR_GROUP',
+  'GROUP_LOAD_IN_PROGRESS',
+]);
+
+const hasLeaderMoved = (error: unknown): boolean =>
+  error instanceof Error && 'type' in error && movedLeaderErrors.has(String(error.type));
 
 export class OutsideClient {
   readonly #kafka: kafkajs.Kafka;
@@ -40,7 +53,7 @@ export class OutsideClient {
 
   /** Number of records between the first and the last offset of all partitions. */
   recordsOf(topic: string): Promise<number> {
-    return this.#ask(async (admin) => {
+    return this.#askLeaders(async (admin) => {
       const offsets = await admin.fetchTopicOffsets(topic);
       return offsets.reduce((sum, { high, low }) => sum + Number(high) - Number(low), 0);
     });
@@ -48,7 +61,7 @@ export class OutsideClient {
 
   /** Number of partitions in which the group has committed at least one record. */
   partitionsReadBy(groupId: string, topic: string): Promise<number> {
-    return this.#ask(async (admin) => {
+    return this.#askLeaders(async (admin) => {
       const [found] = await admin.fetchOffsets({ groupId, topics: [topic] });
       return found?.partitions.filter(({ offset }) => Number(offset) > 0).length ?? 0;
     });
@@ -71,6 +84,15 @@ export class OutsideClient {
       const { resources } = await admin.describeConfigs({ resources: [asked], includeSynonyms: false });
       return resources[0]?.configEntries[0]?.configValue;
     });
+  }
+
+  async #askLeaders(question: (admin: kafkajs.Admin) => Promise<number>): Promise<number> {
+    let answer = 0;
+    const ask = async (): Promise<void> => {
+      answer = await this.#ask(question);
+    };
+    await untilPasses(ask, { pauseMs: 200, isRetried: hasLeaderMoved });
+    return answer;
   }
 
   async #ask<T>(question: (admin: kafkajs.Admin) => Promise<T>): Promise<T> {
