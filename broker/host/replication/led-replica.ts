@@ -11,6 +11,8 @@ export interface LedReplica {
   readonly lastStableOffset: Offset;
   readonly fetches: PendingFetches;
   readonly offline: boolean;
+  /** The monotonic time when it became the leader after it had followed another one. Undefined while it follows. */
+  readonly tookOverAt: number | undefined;
   /** Returns true if the high watermark has moved. */
   advanceHighWatermark(offset: Offset): boolean;
   unprovenOffsetAt(leaderEpoch: number): number | undefined;

@@ -149,6 +149,11 @@ export class PartitionLeader implements RuledLeader {
     return this.#replica.lastStableOffset;
   }
 
+  /** The monotonic time when this broker took over from another leader. -Infinity if it has followed none since its start. */
+  get tookOverAt(): number {
+    return this.#replica.tookOverAt ?? -Infinity;
+  }
+
   get verifications(): TransactionVerifications {
     return (this.#verifications ??= new TransactionVerifications(storageLimits.transactionVerificationsMax));
   }

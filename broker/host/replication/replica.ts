@@ -43,6 +43,7 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
   leaderlessEpoch = -1;
   /** The last epoch in which this log has followed a leader. */
   followedEpoch = -1;
+  tookOverAt: number | undefined = -Infinity;
   followedStartReason: () => RemovalReason = () => 'leader-start';
   firstOffset: () => number = () => 0;
   /** Applies the role again, after `rewrite` or `supersede`. */
@@ -117,6 +118,7 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
     // records at these offsets must not count as committed.
     this.stored.setHighWatermark(Math.min(this.highWatermark, log.writtenOffset) as Offset);
     log.beginEpoch(image.leaderEpoch);
+    this.tookOverAt ??= context.clock.monotonic();
     const leader = new PartitionLeader(this, image, topic, context);
     this.#leader = leader;
     if (producers !== undefined) leader.inherit(producers);
@@ -128,6 +130,7 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
     if (this.#follower?.leaderEpoch === image.leaderEpoch) return undefined;
     this.resign();
     this.followedEpoch = image.leaderEpoch;
+    this.tookOverAt = undefined;
     this.#follower = new PartitionFollower(this, image, context);
     return this.#follower;
   }

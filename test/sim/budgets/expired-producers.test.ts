@@ -24,6 +24,8 @@ import {
 
 const dayMs = 1_440 * minuteMs;
 const ample = budgetTable(ampleLimits);
+/** The first answer of a new leader to an unknown producer that continues its sequence. */
+const retryOnce = 'NOT_ENOUGH_REPLICAS';
 
 /** One request writes the same batch to all partitions, which have one leader. Returns the distinct results. */
 async function writeAll(
@@ -85,6 +87,7 @@ scenario(
     await cluster.restart(1);
     await moveTo(cluster, 2);
     for (const partition of [0, 1, 2]) assert.deepEqual(idsOn(cluster, 2, partition), [200]);
+    assert.deepEqual(await writeAll(cluster, quiet, { baseSequence: 1 }), [retryOnce]);
     assert.deepEqual(await writeAll(cluster, quiet, { baseSequence: 1 }), [204]);
     assert.deepEqual(await writeAll(cluster, 200, { ...backfill, baseSequence: 1 }), [201], 'a retry');
     await cluster.world.sleep(2_000);
@@ -108,6 +111,7 @@ scenario('a follower that returns drops the producers that have expired meanwhil
   await cluster.until(() => cluster.replica(1).leader !== undefined);
   assert.equal(await cluster.leakProducers(20), 20);
   await cluster.until(() => cluster.log(1).producers.size === 0);
+  assert.equal(await cluster.write(other, 5, 1), retryOnce);
   assert.equal(await cluster.write(other, 5, 1), 20);
   await cluster.start([2]);
   await cluster.untilWhole();

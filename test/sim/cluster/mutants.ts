@@ -167,6 +167,22 @@ export const mutants: readonly PlantedBug[] = [
     words: ['retryOfWaitingBatch'],
   },
   {
+    name: 'a new leader answers the first retry of a gap with OUT_OF_ORDER_SEQUENCE_NUMBER',
+    file: 'broker/server/api/produce/overtaking-batches.ts',
+    find: 'now - first.at < gapPatienceMs',
+    replace: 'false',
+    expects: /a batch that has overtaken another is retried/,
+    words: ['overtakenBatch'],
+  },
+  {
+    name: 'a new leader stores the second batch of a producer before the first one',
+    file: 'broker/server/api/produce/overtaking-batches.ts',
+    find: "return 'unknown';",
+    replace: 'return undefined;',
+    expects: /a batch that has overtaken another is retried/,
+    words: ['overtakenFirstBatch'],
+  },
+  {
     name: 'a new controller does not watch the brokers that it has not heard',
     file: sessions,
     find: 'this.#renew(broker.id, broker.epoch);',

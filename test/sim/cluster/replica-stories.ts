@@ -215,6 +215,32 @@ export async function retryOfWaitingBatch({ cluster, client }: Actors): Promise<
   assert.deepEqual(await cluster.values(3), ['first']);
 }
 
+/**
+ * Like librdkafka on a busy machine, the producer sends later batches to the new leader before it retries the batch `first`. It does so in
+ * several rounds.
+ */
+async function overtake({ cluster, client, admin }: Actors, first: number, rounds: number): Promise<void> {
+  await cluster.create(orders, [3, 2]);
+  for (let sequence = 0; sequence < first; sequence++) await client.write(3, 'record', { sequence });
+  await admin.move([2, 3]);
+  assert.equal(await client.write(3, 'record', { sequence: first }), 'NOT_LEADER_OR_FOLLOWER');
+  await client.keepConnection(2);
+  const write = (sequence: number): Promise<unknown> => client.write(2, 'record', { sequence });
+  for (let round = 0; round < rounds; round++) {
+    for (const sequence of [first + 1, first + 2])
+      assert.equal(
+        await write(sequence),
+        'NOT_ENOUGH_REPLICAS',
+        'a batch that has overtaken another is retried',
+      );
+    await cluster.world.sleep(100);
+  }
+  for (const sequence of [first, first + 1, first + 2]) assert.equal(await write(sequence), sequence);
+}
+
+export const overtakenBatch = (actors: Actors): Promise<void> => overtake(actors, 2, 10);
+export const overtakenFirstBatch = (actors: Actors): Promise<void> => overtake(actors, 0, 1);
+
 /** A reassignment removes the follower that has the record, and keeps the one that lacks it. The leader stays, in a new epoch. */
 export async function writeAcrossEpochs({ cluster, client, admin }: Actors): Promise<void> {
   await cluster.create(orders, [1, 2, 3]);

@@ -37,6 +37,9 @@ export const stories: Readonly<Record<string, Story>> = {
   'a commit of offsets waits for all members of the ISR': replicas.commitWithoutFollower,
   'a consumer gets no record that is not durable yet': replicas.readDuringFlush,
   'the retry of a batch that still waits for a follower is stored once': replicas.retryOfWaitingBatch,
+  'a batch does not overtake one that the former leader has refused': replicas.overtakenBatch,
+  'the second batch of a producer does not overtake the first one at a new leader':
+    replicas.overtakenFirstBatch,
   'a write waits on for the followers that a reassignment keeps': replicas.writeAcrossEpochs,
   'a leader that does not tell its min.insync.replicas has no ELR': leaderWithUnknownMinimum,
   'DeleteRecords and its retries are not confirmed below min.insync.replicas': deletions.deletionBelowMinimum,

@@ -88,7 +88,8 @@ export async function retriesAcrossTheUndo(actors: Actors): Promise<void> {
     assert.equal(await topic.send(numbered(sequence)), offset);
   assert.match(await topic.askFold(1), /^REASSIGNMENT_IN_PROGRESS .* phase undo/);
   await topic.until('done');
-  // The source has not seen this producer since its first batch.
+  // The source has not seen this producer since its first batch. Its leader is new, and asks for one retry.
+  assert.equal(await topic.send(numbered(2, 8)), 'NOT_ENOUGH_REPLICAS');
   assert.equal(await topic.send(numbered(2, 8)), 4, 'a sequence continues after the end of the undo');
   await topic.change(1, 'drain');
   assert.equal(await topic.send(numbered(4)), 2, 'a sequence continues in a second fold');

@@ -1,5 +1,6 @@
 /** Orders of events in which a leader does not know the present ISR, or that it was replaced. */
 import assert from 'node:assert/strict';
+import { gapPatienceMs } from '../../../broker/server/api/produce/overtaking-batches.ts';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { readers } from '../scenario/scenario-client.ts';
@@ -107,6 +108,8 @@ scenario(
     await cluster.until(() => cluster.partition(orders, 3).leader === 3);
     assert.equal(await client.write(3, 'second', { sequence: 1 }), 1);
     assert.equal(await client.write(2, 'third', { sequence: 2 }), 'NOT_LEADER_OR_FOLLOWER');
+    assert.equal(await client.write(3, 'fourth', { sequence: 3 }), 'NOT_ENOUGH_REPLICAS');
+    await cluster.world.sleep(gapPatienceMs);
     assert.equal(await client.write(3, 'fourth', { sequence: 3 }), 'OUT_OF_ORDER_SEQUENCE_NUMBER');
   },
 );

@@ -1,5 +1,6 @@
 /** Rules 17 and 46 to 52 of docs/internals/cluster-rules.md: producers, consumers, groups and transactions over a failover. */
 import assert from 'node:assert/strict';
+import { gapPatienceMs } from '../../../broker/server/api/produce/overtaking-batches.ts';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { GroupSession } from '../cluster/group-session.ts';
@@ -79,6 +80,8 @@ scenario(
     await cluster.until(() => cluster.replica(3).leader !== undefined);
     for (let sequence = 2; sequence < 8; sequence++)
       assert.equal(await client.write(3, 'record', { sequence }), sequence);
+    assert.equal(await client.write(3, 'record', { sequence: 9 }), 'NOT_ENOUGH_REPLICAS');
+    await cluster.world.sleep(gapPatienceMs);
     assert.equal(await client.write(3, 'record', { sequence: 9 }), 'OUT_OF_ORDER_SEQUENCE_NUMBER');
     assert.equal(await client.latestOffset(3), 8);
   },

@@ -1,5 +1,6 @@
-/** A batch that was in flight behind a refused one gets the same error, although the reason has ended. */
+/** A batch that may be behind a refused one gets a temporary error. A real gap gets its final answer soon. */
 import assert from 'node:assert/strict';
+import { gapPatienceMs, newLeaderMs } from '../../../broker/server/api/produce/overtaking-batches.ts';
 import { type Actors, scenario, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 
@@ -31,7 +32,7 @@ const troubles: Readonly<Record<string, Trouble>> = {
 };
 
 async function assertRepeats(
-  { client }: Actors,
+  { client, cluster }: Actors,
   code: string,
   first: number,
   end: () => Promise<unknown>,
@@ -42,6 +43,7 @@ async function assertRepeats(
   await end();
   for (const sequence of [first + 1, first + 2]) assert.equal(await write(sequence), code);
   for (const sequence of [first, first + 1]) assert.equal(await write(sequence), sequence);
+  await cluster.world.sleep(newLeaderMs);
   assert.equal(await write(9), 'OUT_OF_ORDER_SEQUENCE_NUMBER');
 }
 
@@ -64,7 +66,33 @@ scenario(
     await client.keepConnection(2);
     await client.write(2, 'record', { sequence: 1 });
     await admin.move([2, 3]);
+    await cluster.world.sleep(newLeaderMs);
     for (let tries = 0; tries < 5; tries++) await client.write(2, 'record', { sequence: 2 });
     assert.equal(await client.write(2, 'record', { sequence: 2 }), 'OUT_OF_ORDER_SEQUENCE_NUMBER');
   },
 );
+
+scenario(
+  'a new leader gives a real gap its final answer, also on a new connection',
+  async ({ cluster, client, admin }) => {
+    await cluster.create(orders, [3, 2]);
+    await admin.move([2, 3]);
+    const write = (sequence: number): Promise<unknown> => client.write(2, 'record', { sequence });
+    assert.deepEqual(
+      [await write(7), await write(7)],
+      ['NOT_ENOUGH_REPLICAS', 0],
+      'the producer may have expired',
+    );
+    assert.equal(await write(9), 'NOT_ENOUGH_REPLICAS');
+    await cluster.world.sleep(gapPatienceMs);
+    assert.equal(await write(9), 'OUT_OF_ORDER_SEQUENCE_NUMBER');
+  },
+);
+
+scenario('a leader that stays in a new epoch answers a gap at once', async ({ cluster, client, admin }) => {
+  await cluster.create(orders, [2, 3]);
+  await admin.move([2, 1]);
+  await cluster.until(() => (cluster.replica(2).leader?.leaderEpoch ?? 0) > 0);
+  assert.equal(await client.write(2, 'record', { sequence: 7 }), 0);
+  assert.equal(await client.write(2, 'record', { sequence: 9 }), 'OUT_OF_ORDER_SEQUENCE_NUMBER');
+});

@@ -29,6 +29,7 @@ import {
   type RunningProduce,
 } from './append-gate.ts';
 import { DelayedProduce, type DelayedProduceDependencies, partitionAnswer } from './delayed-produce.ts';
+import { earlierBatchMissing, type OvertakingBatches } from './overtaking-batches.ts';
 import type { PreparedRequest } from './prepared-request.ts';
 import { recordsOf, takesZstd, topicOf } from './produce-preparation.ts';
 import { behindRefused, type RefusedBatches, sequenceOf, topicIdVersion } from './refused-batches.ts';
@@ -38,6 +39,12 @@ import type { Answer } from '../../handler.ts';
 export interface AppendDependencies extends DelayedProduceDependencies {
   readonly appendPath: AppendPath;
   readonly stuck: Pick<StuckProducers, 'onRefused'>;
+}
+
+/** What the handler remembers between requests, to keep the batches of each producer in order. */
+export interface BatchOrder {
+  readonly refusedBatches: RefusedBatches;
+  readonly overtakingBatches: OvertakingBatches;
 }
 
 const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
@@ -65,6 +72,7 @@ export class ProduceAppend implements RunningProduce {
   readonly refusedBatches: RefusedBatches;
   readonly #dependencies: AppendDependencies;
   readonly #prepared: PreparedRequest;
+  readonly #overtakingBatches: OvertakingBatches;
   readonly #response: ProduceResponse = { responses: [], throttleTimeMs: 0, nodeEndpoints: [] };
   readonly #delayed: DelayedProduce;
   #hasRedirected = false;
@@ -73,13 +81,14 @@ export class ProduceAppend implements RunningProduce {
     dependencies: AppendDependencies,
     prepared: PreparedRequest,
     slice: ProduceRequest,
-    refusedBatches: RefusedBatches,
+    { refusedBatches, overtakingBatches }: BatchOrder,
   ) {
     this.request = slice;
     this.context = prepared.context;
     this.refusedBatches = refusedBatches;
     this.#dependencies = dependencies;
     this.#prepared = prepared;
+    this.#overtakingBatches = overtakingBatches;
     // After a redirect, the partition that the client has addressed tracks the refused batches.
     const tracked = prepared.gate.isFromClient ? refusedBatches : undefined;
     this.#delayed = new DelayedProduce(this.#response, dependencies, prepared.context, tracked);
@@ -170,6 +179,16 @@ export class ProduceAppend implements RunningProduce {
       return this.refuseBatch(topic, partition, data, obstacle.refusal);
     if (obstacle?.kind === 'not-verified')
       return this.refuse(topic, data, this.#unlessReplaced(obstacle.errorCode), unverified);
+    if (
+      this.#prepared.gate.isFromClient &&
+      this.#overtakingBatches.refuse(partition, records, context.receivedAt)
+    )
+      return this.refuse(
+        topic,
+        data,
+        this.#unlessReplaced(errorCode.NOT_ENOUGH_REPLICAS),
+        earlierBatchMissing,
+      );
     const result = appendPath.append(this.#appendRequest(topic, partition, data));
     if (isRefusal(result)) {
       const refused = refusalAnswer(data.index, result, partition);

@@ -27,8 +27,9 @@ import { BatchSampling } from '../../../host/replication/append/batch-sampling.t
 import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
 import type { RequestGate } from './append-gate.ts';
 import { withOldErrors, type SetConverter } from './old-produce.ts';
+import { OvertakingBatches } from './overtaking-batches.ts';
 import { partitionAnswer } from './delayed-produce.ts';
-import { type AppendDependencies, ProduceAppend } from './produce-append.ts';
+import { type AppendDependencies, type BatchOrder, ProduceAppend } from './produce-append.ts';
 import { type PreparationDependencies, ProducePreparation } from './produce-preparation.ts';
 import { PreparedRequest } from './prepared-request.ts';
 import { ProduceQueue } from './produce-queue.ts';
@@ -49,7 +50,10 @@ export class ProduceHandler {
   readonly #dependencies: ProduceDependencies;
   readonly #preparation: ProducePreparation;
   readonly #queue: ProduceQueue;
-  readonly #refusedBatches = new RefusedBatches();
+  readonly #order: BatchOrder = {
+    refusedBatches: new RefusedBatches(),
+    overtakingBatches: new OvertakingBatches(),
+  };
   readonly #samplings = new WeakMap<ConnectionInfo, BatchSampling>();
 
   constructor(dependencies: ProduceDependencies) {
@@ -109,7 +113,7 @@ export class ProduceHandler {
 
   #append(prepared: PreparedRequest, slice: ProduceRequest): Answer<ProduceResponse> {
     prepared.trace?.onDequeued();
-    return new ProduceAppend(this.#dependencies, prepared, slice, this.#refusedBatches).run();
+    return new ProduceAppend(this.#dependencies, prepared, slice, this.#order).run();
   }
 
   #samplingOf(connection: ConnectionInfo): BatchSampling {
