@@ -28,10 +28,10 @@ async function caudal(...args: string[]): Promise<string> {
 /** Writes `count` to each partition, and commits the offset `count + 1`. */
 async function commit(producer: Producer, count: number): Promise<void> {
   const transaction = await producer.transaction();
-  await transaction.send({
-    topic,
-    messages: partitions.map((partition) => ({ partition, value: `${count}` })),
-  });
+  // One call for several leaders could write records twice: see "Known client bugs" in docs/develop/clients.md.
+  await Promise.all(
+    partitions.map((partition) => transaction.send({ topic, messages: [{ partition, value: `${count}` }] })),
+  );
   const topics = [{ topic, partitions: [{ partition: 0, offset: `${count + 1}` }] }];
   await transaction.sendOffsets({ consumerGroupId: groupId, topics });
   await transaction.commit();

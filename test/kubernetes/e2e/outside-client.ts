@@ -31,7 +31,9 @@ export class OutsideClient {
       value: `outside ${index}`,
       partition: index % partitions,
     }));
-    await producer.send({ topic, messages });
+    // The retry of one call for several leaders can drop or repeat records.
+    const byPartition = Map.groupBy(messages, ({ partition }) => partition);
+    await Promise.all(byPartition.values().map((own) => producer.send({ topic, messages: own })));
     await producer.disconnect();
   }
 
