@@ -2,7 +2,7 @@
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { buildGo } from '../../test/support/programs/go.ts';
+import { buildOptimizedGo } from '../../test/support/programs/go.ts';
 import { figure } from '../figures.ts';
 import { LoadProcess } from '../fleet/load-process.ts';
 import type { FleetWrite } from '../fleet/writes.ts';
@@ -80,7 +80,7 @@ export class BusyLoad {
     const { partitions, consumers, recordBytes } = shape;
     const producers = shape.producers * shape.growth;
     await cluster.createTopics(partitions);
-    const folder = await buildGo('bench-balance', join(import.meta.dirname, 'load'));
+    const folder = await buildOptimizedGo('bench-balance', join(import.meta.dirname, 'load'));
     const flags = { bootstrap: cluster.bootstrap, topic: busyTopic, partitions, producers, consumers };
     const args = Object.entries({ ...flags, 'record-bytes': recordBytes }).map(
       ([name, value]) => `-${name}=${value}`,

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { adopt } from '../../test/support/process.ts';
-import { buildGo } from '../../test/support/programs/go.ts';
+import { buildOptimizedGo } from '../../test/support/programs/go.ts';
 import type { FleetWrite } from './writes.ts';
 
 const leaveMs = 10_000;
@@ -34,7 +34,7 @@ export class LoadProcess {
     flags: Readonly<Record<string, string | number>>,
     owned: AsyncDisposableStack,
   ): Promise<LoadProcess> {
-    const folder = await buildGo('bench-fleet', join(import.meta.dirname, 'load'));
+    const folder = await buildOptimizedGo('bench-fleet', join(import.meta.dirname, 'load'));
     const args = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
     const load = LoadProcess.start([join(folder, 'fleet'), ...args], owned);
     await load.#nextLine();

@@ -3,7 +3,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CaudalPeer, thisMachine } from '../../test/support/caudal.ts';
 import { removeFolder } from '../../test/support/process.ts';
-import { buildGo } from '../../test/support/programs/go.ts';
+import { buildOptimizedGo } from '../../test/support/programs/go.ts';
 import { CpuQuota, periodMs } from '../balance/cpu-quota.ts';
 import type { BrokerCluster } from '../broker-cluster.ts';
 import type { Experiment, Size } from '../experiment.ts';
@@ -37,7 +37,7 @@ async function isrShrinksOf({ brokers }: BrokerCluster): Promise<number> {
 
 async function measure(side: Side, { share }: Size): Promise<Record<string, number>> {
   await using owned = new AsyncDisposableStack();
-  const program = join(await buildGo('bench-flood', join(import.meta.dirname, 'franz-go')), 'crowd');
+  const program = join(await buildOptimizedGo('bench-flood', join(import.meta.dirname, 'franz-go')), 'crowd');
   const folder = owned.adopt(await mkdtemp('/dev/shm/caudal-bench-'), removeFolder);
   const quotas = Array.from({ length: 3 }, () => owned.use(new CpuQuota()));
   const { cluster } = await side.freshFleetCluster(owned, {

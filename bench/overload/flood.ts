@@ -7,7 +7,7 @@
  * `started`. A producer that has waited catches up with at most one second of its schedule. The end of stdin ends the program at once.
  */
 import { join } from 'node:path';
-import { buildGo } from '../../test/support/programs/go.ts';
+import { buildOptimizedGo } from '../../test/support/programs/go.ts';
 import { compileJava } from '../../test/support/programs/java.ts';
 import { pythonInterpreter } from '../../test/support/programs/python.ts';
 import type { FleetCluster } from '../fleet/fleet-cluster.ts';
@@ -18,7 +18,7 @@ const beside = (name: string): string => join(import.meta.dirname, name);
 /** The command of each client. Its first call builds or installs the program. */
 export const floodCommands = {
   'franz-go': async (): Promise<string[]> => [
-    join(await buildGo('bench-flood', beside('franz-go')), 'flood'),
+    join(await buildOptimizedGo('bench-flood', beside('franz-go')), 'flood'),
   ],
   Java: async (): Promise<string[]> => {
     const classPath = await compileJava('bench-flood', [beside('Flood.java')]);

@@ -7,7 +7,7 @@ import { epochsOfYear, streamEnd, streamNames, tableNames } from '../../support/
 import type { AgedTarget } from '../../support/aged/uses.ts';
 import { JsonLines } from '../../support/json-lines.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { buildGo } from '../../support/programs/go.ts';
+import { buildOptimizedGo } from '../../support/programs/go.ts';
 
 interface LedgerLoad {
   readonly name: string;
@@ -91,7 +91,7 @@ export async function startLoads(
       bytesPerSecond: rate(0.005),
     },
   ];
-  const folder = await buildGo('aged-ledger', join(import.meta.dirname, 'ledger'));
+  const folder = await buildOptimizedGo('aged-ledger', join(import.meta.dirname, 'ledger'));
   return new JsonLines(join(folder, 'ledger'), [bootstrap, JSON.stringify(loads)]);
 }
 

@@ -10,6 +10,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cached, stampOf } from '../cache.ts';
 import { mustRun } from '../process.ts';
+import { compilerEnvironment, quickBuild } from '../programs/go.ts';
 
 /** The conda-forge package that contains all programs of Kubernetes itself. */
 const condaPackage = 'kubernetes-server=1.34.3';
@@ -80,7 +81,7 @@ async function builtBinary(name: KubernetesProgram): Promise<string> {
   const { module, target } = sources[name];
   const folder = join(here, module);
   const files = ['go.mod', 'go.sum', ...(target === '.' ? ['main.go'] : [])];
-  const flags = ['-buildvcs=false', '-trimpath', '-ldflags', `-s -w ${versionFlags()}`];
+  const flags = ['-buildvcs=false', ...quickBuild, '-ldflags', `-s -w ${versionFlags()}`];
   const stamp = await stampOf(
     files.map((file) => join(folder, file)),
     flags.join(' '),
@@ -88,7 +89,7 @@ async function builtBinary(name: KubernetesProgram): Promise<string> {
   const built = await cached(`kubernetes-${name}`, stamp, async (into) => {
     await mustRun('nice', ['go', 'build', ...flags, '-o', join(into, name), target], {
       cwd: folder,
-      env: { CGO_ENABLED: '0' },
+      env: { ...compilerEnvironment, CGO_ENABLED: '0' },
       timeoutMs: buildLimitMs,
     });
   });

@@ -8,6 +8,13 @@ import { mustRun } from '../process.ts';
 const here = dirname(fileURLToPath(import.meta.url));
 const moduleFolder = join(here, '../../clients/conformance/drivers/go');
 
+/**
+ * Without inlining and debug information, a build needs a third less CPU time. That is more than a test would gain from faster code. All builds
+ * for tests have these flags, so that they share the compiled packages.
+ */
+export const quickBuild: readonly string[] = ['-gcflags=all=-l -dwarf=false', '-ldflags=-s -w'];
+export const compilerEnvironment: Readonly<Record<string, string>> = { GOGC: '400' };
+
 /** The path of one driver's binary, from conformance/drivers/go. All drivers of the module are built together. */
 export async function goDriver(
   name: 'franz-go' | 'sarama' | 'kafka-go' | 'franz-endurance' | 'lag-monitors',
@@ -17,6 +24,11 @@ export async function goDriver(
 
 /** Builds all programs of a Go module. Returns the folder with the binaries, which is cached under `name`. */
 export function buildGo(name: string, module: string): Promise<string> {
+  return goOutput(name, module, (target) => ['build', ...quickBuild, '-o', `${target}/`, './...']);
+}
+
+/** Like `buildGo`, for the load of a measurement. */
+export function buildOptimizedGo(name: string, module: string): Promise<string> {
   return goOutput(name, module, (target) => ['build', '-o', `${target}/`, './...']);
 }
 
@@ -26,6 +38,7 @@ export async function buildGoTests(name: string, module: string, testedPackage: 
   const folder = await goOutput(name, module, (target) => [
     'test',
     '-c',
+    ...quickBuild,
     '-o',
     join(target, program),
     testedPackage,
@@ -50,8 +63,8 @@ export async function buildPublishedGo(
   const folder = await cached(name, [module, tags, ...flags].join(' '), async (into) => {
     const download = await mustRun('go', ['mod', 'download', '-json', module], { cwd: into, timeoutMs });
     const { Dir: source } = JSON.parse(download.stdout.toString()) as { Dir: string };
-    const build = ['build', ...flags, '-tags', tags, '-o', join(into, name), main];
-    await mustRun('go', build, { cwd: source, timeoutMs });
+    const build = ['build', ...quickBuild, ...flags, '-tags', tags, '-o', join(into, name), main];
+    await mustRun('go', build, { cwd: source, env: compilerEnvironment, timeoutMs });
   });
   return join(folder, name);
 }
@@ -65,6 +78,6 @@ async function goOutput(
   const sources = entries.filter((file) => /\.go$|go\.(mod|sum)$/.test(file)).toSorted();
   const stamp = await stampOf(sources.map((file) => join(module, file)));
   return cached(name, stamp, async (target) => {
-    await mustRun('go', args(target), { cwd: module, timeoutMs: 600_000 });
+    await mustRun('go', args(target), { cwd: module, env: compilerEnvironment, timeoutMs: 600_000 });
   });
 }
