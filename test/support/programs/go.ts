@@ -9,8 +9,8 @@ const here = dirname(fileURLToPath(import.meta.url));
 const moduleFolder = join(here, '../../clients/conformance/drivers/go');
 
 /**
- * Without inlining and debug information, a build needs a third less CPU time. That is more than a test would gain from faster code. All builds
- * for tests have these flags, so that they share the compiled packages.
+ * Without inlining and debug information, and with `compilerEnvironment`, a build needs about a third less CPU time. Builds with the same
+ * flags share their compiled packages. A later `-gcflags` or `-ldflags` replaces the one here.
  */
 export const quickBuild: readonly string[] = ['-gcflags=all=-l -dwarf=false', '-ldflags=-s -w'];
 export const compilerEnvironment: Readonly<Record<string, string>> = { GOGC: '400' };
