@@ -60,7 +60,7 @@ export function partitionsPart<Tier extends RemoteTier>(
   const window = new ReplicationWindow(ports, context.tasks.child('replication window'));
   const replication = cluster.replication?.({ config, pool, store, window });
   const tiering = (): Tier | undefined => tiered;
-  const { calls, ...readBacks } = readBackOf(context);
+  const { calls, ...readBacks } = readBackOf(context, () => replication?.isRegistered() !== false);
   const replicas = new ReplicaManager({
     ...ports,
     tasks: context.tasks.child('replicas'),
@@ -143,13 +143,14 @@ function membershipOf(
 
 function readBackOf(
   context: BrokerContext,
+  isRegistered: () => boolean,
 ): Pick<PartitionsPart, 'readBack' | 'lastCopies'> & { readonly calls: BrokerCalls } {
   const { brokerId, metadata, cluster, storage, clock, image } = context;
   const tasks = context.tasks.child('read-back');
   const calls = new BrokerCalls({ brokerId, metadata, peers: cluster.peers?.('read-back') });
   const readBack = onDemand({
     importCode: () => import('../host/replication/read-back/read-back.ts'),
-    create: (code) => new code.ReadBack({ store: storage.store, tasks, calls }),
+    create: (code) => new code.ReadBack({ store: storage.store, tasks, calls, image, isRegistered }),
     stop: () => undefined,
   });
   return { readBack, calls, lastCopies: new LastCopies({ brokerId, clock, tasks, image, calls, readBack }) };

@@ -5,6 +5,7 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   verifyReplicaApi,
   type VerifyReplicaRequest,
+  verifyReplicaRequest,
   type VerifyReplicaResponse,
 } from '../../../common/protocol/generated/verify-replica.ts';
 import type { Cluster } from '../../cluster.ts';
@@ -118,7 +119,8 @@ export async function verifyTopic(
     for (const check of own) {
       const ask = (startOffset: number, endOffset: number): Promise<VerifyReplicaResponse> => {
         options.onProgress(checks);
-        return nextSlice(cluster, broker, { topicId, partition: check.partition, startOffset, endOffset });
+        const request = verifyReplicaRequest({ topicId, partition: check.partition, startOffset, endOffset });
+        return nextSlice(cluster, broker, request);
       };
       try {
         check.problem = brokerProblem;

@@ -13,11 +13,13 @@ export interface VerifyReplicaRequest {
   partition: number;
   startOffset: number;
   endOffset: number;
+  /** Only a registered broker that knows the partition in this epoch may answer; -1: any replica. */
+  leaderEpoch: number;
   unknownTags?: UnknownTag[];
 }
 
 export function verifyReplicaRequest(fields: Partial<VerifyReplicaRequest> = {}): VerifyReplicaRequest {
-  return { topicId: zeroUuid, partition: 0, startOffset: 0, endOffset: 0, ...fields };
+  return { topicId: zeroUuid, partition: 0, startOffset: 0, endOffset: 0, leaderEpoch: -1, ...fields };
 }
 
 export function readVerifyReplicaRequest(reader: Reader, _version: number): VerifyReplicaRequest {
@@ -25,6 +27,7 @@ export function readVerifyReplicaRequest(reader: Reader, _version: number): Veri
   const partition: number = reader.int32();
   const startOffset: number = reader.int64();
   const endOffset: number = reader.int64();
+  const leaderEpoch: number = reader.int32();
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -34,7 +37,7 @@ export function readVerifyReplicaRequest(reader: Reader, _version: number): Veri
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: VerifyReplicaRequest = { topicId, partition, startOffset, endOffset };
+  const value: VerifyReplicaRequest = { topicId, partition, startOffset, endOffset, leaderEpoch };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -44,6 +47,7 @@ export function writeVerifyReplicaRequest(writer: Writer, value: VerifyReplicaRe
   writer.int32(value.partition);
   writer.int64(value.startOffset);
   writer.int64(value.endOffset);
+  writer.int32(value.leaderEpoch);
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);

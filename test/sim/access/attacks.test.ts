@@ -49,7 +49,7 @@ import { describeDeletedTopicsApi } from '../../../common/protocol/generated/des
 import { undeleteTopicsApi } from '../../../common/protocol/generated/undelete-topics.ts';
 import { describeBackupProgressApi } from '../../../common/protocol/generated/describe-backup-progress.ts';
 import { describeScrubApi } from '../../../common/protocol/generated/describe-scrub.ts';
-import { verifyReplicaApi } from '../../../common/protocol/generated/verify-replica.ts';
+import { verifyReplicaApi, verifyReplicaRequest } from '../../../common/protocol/generated/verify-replica.ts';
 import { importScramCredentialsApi } from '../../../common/protocol/generated/import-scram-credentials.ts';
 import { purgeTopicsApi } from '../../../common/protocol/generated/purge-topics.ts';
 
@@ -378,7 +378,7 @@ test('a deleted topic is listed, undeleted and purged only with the rights on it
 
 test('a replica is verified with Alter on its topic, and the scrubber is described with Describe on the cluster', () =>
   play([forEve('Topic', 'salaries', 'Read')], async (fixture) => {
-    const request = { topicId: fixture.idOf('salaries'), partition: 0, startOffset: 0, endOffset: 9 };
+    const request = verifyReplicaRequest({ topicId: fixture.idOf('salaries'), endOffset: 9 });
     const verify = async (): Promise<unknown[]> => {
       const answer = await fixture.eve(verifyReplicaApi, 0, request);
       return [errorsIn(answer), answer.nextOffset];

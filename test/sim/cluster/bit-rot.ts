@@ -103,6 +103,7 @@ export async function damageMovedCopy(cluster: FaultyCluster): Promise<boolean> 
   let endMs = world.timers.nowMs + moveMsMax;
   const isOver = (): boolean => cluster.isSettling || world.timers.nowMs > endMs;
 
+  if (!damage.mayMove(chosen, [source])) return false;
   await requestMoves(cluster, [{ partition: chosen, target: [source] }]);
   while (!isOver() && (replicasOf(now()).length > 1 || newFiles().length > 0)) await world.sleep(pollMs);
   if (isOver()) return false;

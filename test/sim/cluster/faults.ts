@@ -132,7 +132,7 @@ export const clusterFaults: Readonly<Record<string, Fault>> = {
         const replicas = prng.chance(0.2) ? replicasMin : prng.between(2, 3);
         return { partition, target: prng.shuffle([...brokerIds]).slice(0, replicas) };
       })
-      .filter(({ partition, target }) => damage.copiesOf(partition).mayMoveTo(target));
+      .filter(({ partition, target }) => damage.mayMove(partition, target));
     if (moves.length === 0) return false;
     await requestMoves(cluster, moves);
     return true;

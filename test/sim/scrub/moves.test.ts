@@ -8,6 +8,8 @@ import { statusText } from '../../../cli/cluster/status-text.ts';
 import { clusterStatus } from '../../../client/admin/cluster-status.ts';
 import { electWithLoss } from '../../../client/admin/unclean-election.ts';
 import { listKept } from '../../../client/kept/kept-list.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { verifyReplicaApi, verifyReplicaRequest } from '../../../common/protocol/generated/verify-replica.ts';
 import { outputOf } from '../cli/command-output.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { countReads, play, type ScrubCluster, smallSegments } from './scrub-cluster.ts';
@@ -154,6 +156,31 @@ story('the old copy is kept if the new one loses its disk before the read-back',
   await cluster.until(() => cluster.isFenced(2));
   await cluster.start([2]);
   await cluster.world.sleep(5_000);
+  await electWithLoss(cluster.client.cluster, orders, { partition: 0, acceptLoss: true });
+  await cluster.until(() => !hasLog(cluster, 1));
+  const { entries } = await listKept(cluster.client.cluster);
+  assert.partialDeepStrictEqual(entries, [{ topic: orders, reason: 'unchecked-replica' }]);
+});
+
+story('the empty log on a new disk does not count as read back', [1, 2], async (cluster) => {
+  await moveSlowly(cluster);
+  const { leaderEpoch } = cluster.partition();
+  // Without a majority, broker 2 is neither fenced nor registered. But it gets the metadata, and creates its log.
+  cluster.cut(3, 1);
+  cluster.erase(2);
+  cluster.machine(2).diskSlowness = 1;
+  const started = cluster.start([2]);
+  await cluster.world.sleep(3_000);
+  cluster.heal();
+  await started;
+  await cluster.world.sleep(5_000);
+  assert.equal((await cluster.scrubStatus(1)).leavingLogs, 1, 'the last copy is deleted');
+
+  // A broker with old metadata would ask in that way.
+  const request = verifyReplicaRequest({ topicId: cluster.log(2).topicId, leaderEpoch });
+  const answer = await (await cluster.client.cluster.node(2)).request(verifyReplicaApi, request);
+  assert.equal(answer.errorCode, errorCode.FENCED_LEADER_EPOCH);
+
   await electWithLoss(cluster.client.cluster, orders, { partition: 0, acceptLoss: true });
   await cluster.until(() => !hasLog(cluster, 1));
   const { entries } = await listKept(cluster.client.cluster);

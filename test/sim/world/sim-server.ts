@@ -59,6 +59,8 @@ export class SimServer {
   #opened: Broker | undefined;
   /** True from the loss of a disk until the machine has an empty one. */
   hasLostDisk = false;
+  /** True from the loss of a disk until the broker serves again. Meanwhile the controller may count on the old disk. */
+  hasUnknownDisk = false;
   /** Called at the loss of a disk, while the machine still has it. */
   readonly diskLossListeners: (() => void)[] = [];
   /** A test that breaks the disk may expect a fatal error. */
@@ -146,6 +148,7 @@ export class SimServer {
   #replaceDiskAfter(downMs: number): void {
     if (!this.hasLostDisk) for (const listener of this.diskLossListeners) listener();
     this.hasLostDisk = true;
+    this.hasUnknownDisk = true;
     this.#startAfter(downMs, () => {
       this.machine.replaceDisk();
       this.hasLostDisk = false;
@@ -184,6 +187,7 @@ export class SimServer {
     const serving = started.then(
       (broker) => {
         this.serving = broker;
+        this.hasUnknownDisk = false;
       },
       (error: unknown) => {
         const excuse = excuseOf(error);

@@ -182,6 +182,12 @@ export class DiskDamage {
     return new PartitionCopies(partition, views, this.#moves.get(key) ?? []);
   }
 
+  /** A partition must not be left with one replica whose disk is already lost. `test/sim/scrub/moves.test.ts` has that loss. */
+  mayMove(partition: Partition, target: readonly number[]): boolean {
+    if (target.every((id) => this.#servers[id - 1]!.hasUnknownDisk)) return false;
+    return this.copiesOf(partition).mayMoveTo(target);
+  }
+
   /** Writes the damaged bytes into the page cache and onto the device of that broker. */
   inflict(partition: Partition, id: number, batch: DamagedBatch): void {
     const files = this.#servers[id - 1]!.machine.disk.filesIn(folderOf(partition));
