@@ -142,7 +142,8 @@ export function repairSources(
   const brokers = brokerSources(options, identity);
   const topic = options.replicas.storedTopic(identity.topicId);
   const state = topic?.image.partitions[identity.partition];
-  return state !== undefined && isCompacted(topic!.config)
+  const wasCompacted = (topic?.replicas[identity.partition]?.stored.compactionEnd ?? 0) > 0;
+  return state !== undefined && (wasCompacted || isCompacted(topic!.config))
     ? withUnconfirmed(brokers, state.replicas, buckets)
     : [...brokers.values(), ...buckets];
 }
