@@ -7,4 +7,5 @@ export const repairAdvice = (partition: string): string =>
 export const readBackAdvice: string =
   'If their number does not fall, start the brokers that are down, and look for damage with `caudal topic verify TOPIC`. ' +
   'If no copy has those records intact, `caudal topic delete-records` gives them up. ' +
-  'It also deletes all earlier records, and needs a topic with retention.';
+  'It also deletes all earlier records, and needs a topic with retention. ' +
+  'If the new replica has lost its disk, move the partition back with `caudal topic move --no-wait`, and run `caudal topic elect-leader`.';

@@ -13,6 +13,7 @@ import type { FollowerFetchers } from './follower/follower-fetchers.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import type { FollowerContext } from './follower/partition-follower.ts';
 import type { FollowerWatch, IsrProposals, LeaderContext } from './partition-leader.ts';
+import type { LastCopies } from './read-back/last-copies.ts';
 import type { Replica } from './replica.ts';
 import { removedLogReason } from './replica-removals.ts';
 import { StaleLogs } from './stale-logs.ts';
@@ -46,6 +47,8 @@ export interface ReplicaRolesOptions extends Omit<FollowerContext, 'crc32c' | 'c
   /** Returns undefined without a bucket. It is a function, because tiered storage is created later and needs the replicas. */
   readonly tiering: () => Tiering | undefined;
   readonly rules: () => PartitionRules;
+  /** Without it, an old copy of a moved partition is deleted at once. */
+  readonly lastCopies?: Pick<LastCopies, 'untilReplaced'>;
 }
 
 const fullDiskRetryMs = 1_000;
@@ -71,6 +74,8 @@ export class ReplicaRoles {
   readonly #leaderContext: LeaderContext;
   readonly #followerContext: FollowerContext;
   readonly #staleLogs: StaleLogs;
+  /** Replicas whose stale log has waited for a read-back, and may be emptied now. */
+  readonly #replaced = new WeakSet<Replica>();
 
   constructor(options: ReplicaRolesOptions) {
     const { brokerId, store, peers, logger, scheduleFlush, onStartMoved } = options;
@@ -117,7 +122,7 @@ export class ReplicaRoles {
       replica.checkedEpoch = image.leaderEpoch;
     if (image.leader === noLeader) replica.leaderlessEpoch = image.leaderEpoch;
     if (!hasRole) replica.resign();
-    else if (stale !== undefined) this.#skipToStart(topic, replica, stale);
+    else if (stale !== undefined) this.#giveUpStaleLog(topic, replica, stale);
     else if (cut !== undefined) shorten(replica, cut);
     else if (image.leader !== brokerId) {
       const started = replica.follow(image, this.#followerContext);
@@ -149,6 +154,16 @@ export class ReplicaRoles {
   #awaitsBucket(replica: Replica, image: PartitionImage): boolean {
     if (!beginsUncleanly(replica, image)) return false;
     return this.#options.tiering()?.mayLeadUncleanly(replica, image.leaderEpoch) === false;
+  }
+
+  /** The log of a returning replica may have the last intact copy of a batch, as that of a leaving one. */
+  #giveUpStaleLog(topic: RuledTopic, replica: Replica, reason: RemovalReason): void {
+    const mayBeLast = reason === 'other-replica' && !replica.isRewriting && !this.#replaced.delete(replica);
+    const waiting = mayBeLast ? this.#options.lastCopies?.untilReplaced(replica.stored.log) : undefined;
+    if (waiting === undefined) return this.#skipToStart(topic, replica, reason);
+    shorten(replica, async () => {
+      if ((await waiting) === 'delete') this.#replaced.add(replica);
+    });
   }
 
   /** Empties the log, which then continues at the first offset of its partition. */

@@ -25,7 +25,7 @@ export interface ReplicaCheck {
   state: 'waiting' | 'intact' | 'repaired' | 'damaged' | 'unchecked';
   intactBytes: number;
   readonly damage: DamagedOffsets[];
-  /** Why the replica was not read to its end. */
+  /** Why the replica was not read to its end, or why that proves nothing. */
   problem: string | null;
 }
 
@@ -36,6 +36,8 @@ export interface VerificationOptions {
 }
 
 const retryMs = 500;
+/** The empty log on a new disk has no damage either. */
+const noLeaderProblem = 'the partition has no leader, so this replica may lack records';
 
 /** Resolves with a slice that has advanced, has found damage, or is the last one. */
 function nextSlice(
@@ -114,6 +116,9 @@ export async function verifyTopic(
       }),
     ),
   );
+  const leaderless = new Set(
+    topic.partitions.filter(({ leader }) => leader < 0).map(({ partition }) => partition),
+  );
   const verifyAt = async ([broker, own]: [number, ReplicaCheck[]]): Promise<void> => {
     let brokerProblem: string | null = null;
     for (const check of own) {
@@ -135,6 +140,7 @@ export async function verifyTopic(
             : error.message;
         if (!(error instanceof ApiError)) brokerProblem = check.problem;
       }
+      if (leaderless.has(check.partition)) check.problem ??= noLeaderProblem;
       check.state = stateOf(check);
     }
   };

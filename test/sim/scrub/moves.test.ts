@@ -6,6 +6,7 @@ import { reassign } from '../../../client/admin/balance/reassignment.ts';
 import { drainCommand } from '../../../cli/broker/drain.ts';
 import { statusText } from '../../../cli/cluster/status-text.ts';
 import { clusterStatus } from '../../../client/admin/cluster-status.ts';
+import { verifyCommand } from '../../../cli/topic/verify.ts';
 import { electWithLoss } from '../../../client/admin/unclean-election.ts';
 import { listKept } from '../../../client/kept/kept-list.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -176,6 +177,11 @@ story('the empty log on a new disk does not count as read back', [1, 2], async (
   await cluster.world.sleep(5_000);
   assert.equal((await cluster.scrubStatus(1)).leavingLogs, 1, 'the last copy is deleted');
 
+  const verify = () => verifyCommand(cluster.client.cluster, orders, { repairWait: 1, output: 'text' });
+  assert.match(await outputOf(verify), /2 +unchecked +the partition has no leader/);
+  assert.equal(process.exitCode, 4);
+  process.exitCode = undefined;
+
   // A broker with old metadata would ask in that way.
   const request = verifyReplicaRequest({ topicId: cluster.log(2).topicId, leaderEpoch });
   const answer = await (await cluster.client.cluster.node(2)).request(verifyReplicaApi, request);
@@ -186,6 +192,44 @@ story('the empty log on a new disk does not count as read back', [1, 2], async (
   const { entries } = await listKept(cluster.client.cluster);
   assert.partialDeepStrictEqual(entries, [{ topic: orders, reason: 'unchecked-replica' }]);
 });
+
+for (const returns of [true, false])
+  story(
+    `the old copy leads again if the new one is lost (its broker returns: ${returns})`,
+    [1, 2],
+    async (cluster) => {
+      await moveSlowly(cluster);
+      cluster.erase(2);
+      cluster.machine(2).diskSlowness = 1;
+      await cluster.until(() => cluster.isFenced(2));
+      if (returns) await cluster.start([2]);
+      await reassign(cluster.client.cluster, { topic: orders, partition: 0 }, [1]);
+      await cluster.world.sleep(5_000);
+      await electWithLoss(cluster.client.cluster, orders, { partition: 0, acceptLoss: true });
+      await cluster.until(() => cluster.partition().leader === 1);
+      await assertAllRecords(cluster);
+    },
+  );
+
+story(
+  'the old copy still repairs the new one after a move back without a leader',
+  [1, 2],
+  async (cluster) => {
+    await cluster.raw.alterTopic(orders, { 'cleanup.policy': 'compact' });
+    // After a checkpoint, no start reads the damaged batch.
+    await cluster.broker(2).storage.store.checkpointer.run();
+    await cluster.damage(2, 45);
+    await moveSlowly(cluster);
+    cluster.kill(2);
+    cluster.machine(2).diskSlowness = 1;
+    await cluster.until(() => cluster.isFenced(2));
+    await reassign(cluster.client.cluster, { topic: orders, partition: 0 }, [1]);
+    await cluster.world.sleep(5_000);
+    await cluster.start([2]);
+    await cluster.until(() => cluster.partition().replicas.join() === '1');
+    assert.deepEqual((await cluster.values(1)).slice(-10), cluster.written.slice(-10));
+  },
+);
 
 story('a drain ends only when the broker has no copy that is still needed', [1], async (cluster) => {
   const slowRead = async (): Promise<void> => {

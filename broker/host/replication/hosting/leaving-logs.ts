@@ -7,18 +7,15 @@ import type { RemovalReason } from '../../../core/removal/reasons.ts';
 import type { DamagedPartitions } from '../../../log/damaged-partitions.ts';
 import type { LogStore, PartitionIdentity } from '../../../log/log-store.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
-import type { LastCopies } from '../read-back/last-copies.ts';
 import type { Replica } from '../replica.ts';
-import type { ReplicaRoles } from '../replica-roles.ts';
+import type { ReplicaRoles, ReplicaRolesOptions } from '../replica-roles.ts';
 import type { SlicedWork } from '../sliced-work.ts';
 
-export interface LeavingOptions {
+export interface LeavingOptions extends Pick<ReplicaRolesOptions, 'lastCopies'> {
   readonly store: LogStore;
   readonly damaged: DamagedPartitions;
   /** True if this topic was deleted to make room for a new one, so that its records must be kept. */
   readonly isReplaced: (topicId: TopicId) => boolean;
-  /** Without it, the log of a moved partition is deleted at once. */
-  readonly lastCopies?: Pick<LastCopies, 'untilReplaced'>;
 }
 
 export class LeavingLogs {
@@ -53,16 +50,16 @@ export class LeavingLogs {
     const onDropped = this.#begin(stored.log, onLeft);
     this.#roles.end(replica);
     const { store, lastCopies } = this.#options;
-    const drop = (keepsFolder: boolean): void => store.drop(stored, reasonNow(), onDropped, keepsFolder);
+    const drop = (): void => store.drop(stored, reasonNow(), onDropped);
     const waiting = reasonNow() === 'other-replica' ? lastCopies?.untilReplaced(stored.log) : undefined;
-    if (waiting === undefined) return this.#work.run(() => drop(false), stored.log.segments.length);
+    if (waiting === undefined) return this.#work.run(drop, stored.log.segments.length);
     store.leaving.add(stored);
     void waiting.then((verdict) =>
       this.#work.run(() => {
         store.leaving.delete(stored);
         // Its topic may have been deleted meanwhile.
-        if (stored.log.closed) onDropped();
-        else drop(verdict === 'set-aside');
+        if (stored.log.closed || verdict === 'reuse') onDropped();
+        else drop();
       }, stored.log.segments.length),
     );
   }

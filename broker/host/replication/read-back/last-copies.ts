@@ -24,8 +24,8 @@ export interface LastCopiesOptions {
   readonly readBack: OnDemand<ReadBack>;
 }
 
-/** `set-aside`: the log may still be needed, but cannot stay open. */
-type Verdict = 'delete' | 'set-aside';
+/** `reuse`: the partition has returned, and no other replica is in sync. So an election must be able to choose this log. */
+type Verdict = 'delete' | 'reuse';
 
 interface WaitingLog {
   readonly log: PartitionLog;
@@ -76,8 +76,7 @@ export class LastCopies {
     const partition = storedTopic(image().topics, log.topicId)?.partitions[log.partition];
     if (partition === undefined || log.closed || log.localStartOffset >= log.logEndOffset) return 'delete';
     const [other, ...further] = partition.isr.filter((id) => id !== brokerId);
-    // A partition that has returned needs a new log now.
-    if (other === undefined) return partition.replicas.includes(brokerId) ? 'set-aside' : 'wait';
+    if (other === undefined) return partition.replicas.includes(brokerId) ? 'reuse' : 'wait';
     return further.length > 0 || calls.lacksOwnApis(other, verifyLevel) ? 'delete' : other;
   }
 
@@ -88,7 +87,7 @@ export class LastCopies {
     const silent = new Set<BrokerId>();
     for (const waiting of this.#waiting) {
       const need = this.#needOf(waiting.log);
-      let verdict = need === 'delete' || need === 'set-aside' ? need : undefined;
+      let verdict = need === 'delete' || need === 'reuse' ? need : undefined;
       if (typeof need === 'number' && !silent.has(need))
         verdict = await this.#readSlice(waiting, need, silent);
       if (tasks.isStopped) return Infinity;
