@@ -109,6 +109,8 @@ export async function openLate(
     if (!damaged.isCurrent(unopened)) return;
     log.checkpoints.onDurable(point);
     damaged.onOpened(stored);
+    // No repair could begin for the damage that the recovery has found, because the store lacked the log.
+    if (log.isDamaged) store.context.files.repairs?.onDamage(log);
     store.deletions.addFiles([`${log.directory}/${unreplayedName}`], 0);
   } finally {
     if (store.get(unopened.kept.topic, unopened.kept.partition)?.log.producers !== producers)

@@ -217,7 +217,7 @@ story(
   async (cluster) => {
     await cluster.raw.alterTopic(orders, { 'cleanup.policy': 'compact' });
     // After a checkpoint, no start reads the damaged batch.
-    await cluster.broker(2).storage.store.checkpointer.run();
+    await cluster.broker(2).storage.checkpointer.run();
     await cluster.damage(2, 45);
     await moveSlowly(cluster);
     cluster.kill(2);

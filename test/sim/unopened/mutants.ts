@@ -26,6 +26,14 @@ export const mutants: readonly PlantedBug[] = [
     seed: 2,
   },
   {
+    name: 'a late opening begins no repair',
+    file: lateOpening,
+    find: 'if (log.isDamaged)',
+    replace: 'if (false)',
+    expects: staysDamaged,
+    words: ['openingFindsMoreDamage'],
+  },
+  {
     name: 'a late opening forgets an unfinished truncation',
     file: lateOpening,
     find: 'recovery.truncatedTo ?? Infinity',

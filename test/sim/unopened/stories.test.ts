@@ -36,6 +36,7 @@ scenario('a segment is written anew only if the disk has room', stories.diskHasN
 scenario('a log that heals after its partition has moved is dropped', stories.partitionHasMovedAway);
 scenario('a log gets the settings that have changed during its repair', stories.settingChangesDuringRepair);
 scenario('damage in deleted records needs no copy', stories.damagedRecordsAreDeleted);
+scenario('damage that a late opening finds is repaired too', stories.openingFindsMoreDamage);
 
 for (const story of [stories.crashInOverwrite, stories.crashInRewrite])
   test(`a repair goes on after a crash at its steps: ${story.name}`, async () => {

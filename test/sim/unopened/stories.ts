@@ -436,6 +436,20 @@ export async function damagedRecordsAreDeleted(actors: Actors): Promise<void> {
   assert.deepEqual(await client.read(2, { fetchOffset: 3 }), values.slice(3));
 }
 
+/** The late opening reads the first batch for its producer, before the store has the log. */
+export async function openingFindsMoreDamage(actors: Actors): Promise<void> {
+  const { cluster, client } = actors;
+  await cluster.create(orders, [2, 3]);
+  await writeValues(actors, 2);
+  await client.at(2).deleteRecords(orders, 5);
+  cluster.kill(2);
+  for (const offset of [0, 2]) await damage(cluster, 2, offset);
+  await cluster.start([2]);
+  await untilOpen(cluster);
+  await cluster.world.sleep(1_000);
+  assert.ok(!cluster.log(2).isDamaged, 'a replica stays damaged');
+}
+
 /** Crashes broker 2 at the durable effect number `step` of its healing. Resolves to false if there are fewer. */
 async function crashAt({ cluster }: Actors, step: number, isKill: boolean): Promise<boolean> {
   const { disk } = cluster.machine(2);
