@@ -95,6 +95,7 @@ export class RecordValidator {
     // Counting that many records is most of the work of a check.
     if (codec === compressionCodec.none && !this.isCheckedInPlace(records)) return 'rule';
     if (!hasPlausibleTimes(records, config, this.#options.clock.wall())) return 'rule';
+    if (sampling.mayHideNewestTime(records)) return 'rule';
     return isSample ? 'sample' : undefined;
   }
 

@@ -65,7 +65,7 @@ export class ProduceHandler {
   handle(request: ProduceRequest, context: RequestContext, gate: RequestGate): Answer<ProduceResponse> {
     if (request.acks !== 1 && request.acks !== -1 && request.acks !== 0)
       return failure(request, errorCode.INVALID_REQUIRED_ACKS, context);
-    const prepared = new PreparedRequest(request, context, gate, this.#samplingOf(context.connection));
+    const prepared = new PreparedRequest(request, context, gate, this.#samplingOf(context));
     // A redirected batch does not wait for the window, because the request of its client may fill it.
     if (gate.isFromClient) prepared.charge = this.#dependencies.replicas.window?.charge(unitsOf(request));
     if (context.span !== undefined)
@@ -116,10 +116,10 @@ export class ProduceHandler {
     return new ProduceAppend(this.#dependencies, prepared, slice, this.#order).run();
   }
 
-  #samplingOf(connection: ConnectionInfo): BatchSampling {
+  #samplingOf({ connection, apiVersion }: RequestContext): BatchSampling {
     const known = this.#samplings.get(connection);
     if (known !== undefined) return known;
-    const sampling = new BatchSampling();
+    const sampling = new BatchSampling(apiVersion);
     this.#samplings.set(connection, sampling);
     return sampling;
   }

@@ -1,4 +1,4 @@
-// The driver of segmentio/kafka-go. It only reads: one partition, or as a member of a group.
+// The driver of segmentio/kafka-go. It reads one partition, or as a member of a group. It writes only with the class Conn.
 package main
 
 import (
@@ -54,6 +54,35 @@ func read(command *driver.Command) (driver.Result, error) {
 	return driver.Result{"records": records}, nil
 }
 
+// produce writes one compressed batch. All commands share one connection, to the partition of the first one.
+func produce() driver.Handler {
+	var connection *kafka.Conn
+	return func(command *driver.Command) (driver.Result, error) {
+		if connection == nil {
+			address, partition := readerConfig().Brokers[0], int(command.Records[0].Partition)
+			opened, err := kafka.DialLeader(context.Background(), "tcp", address, command.Topic, partition)
+			if err != nil {
+				return nil, err
+			}
+			connection = opened
+		}
+		var codec kafka.Compression
+		if err := codec.UnmarshalText([]byte(command.Codec)); err != nil {
+			return nil, err
+		}
+		var messages []kafka.Message
+		for _, record := range command.Records {
+			messages = append(messages, kafka.Message{Value: record.Value, Time: time.UnixMilli(*record.Timestamp)})
+		}
+		_, _, first, _, err := connection.WriteCompressedMessagesAt(codec.Codec(), messages...)
+		offsets := make([]int64, len(messages))
+		for at := range offsets {
+			offsets[at] = first + int64(at)
+		}
+		return driver.Result{"offsets": offsets}, err
+	}
+}
+
 // join starts a member that lives as long as the driver. The client reports no assignments.
 func join(command *driver.Command) (driver.Result, error) {
 	config := readerConfig()
@@ -83,5 +112,5 @@ func describe(err error) (string, int, bool) {
 }
 
 func main() {
-	driver.Serve(map[string]driver.Handler{"read": read, "join": join}, describe)
+	driver.Serve(map[string]driver.Handler{"read": read, "join": join, "produce": produce()}, describe)
 }
