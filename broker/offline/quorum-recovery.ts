@@ -1,5 +1,6 @@
 // `caudal quorum recover` on the adaptors of common/os. Without `execute`, it only prints the state of the data directory.
 
+import { reusedOffsetsWarning } from '../../common/admin-api/repair-advice.ts';
 import { resolve } from 'node:path';
 
 import { brokerId } from '../../common/base/brand.ts';
@@ -82,6 +83,8 @@ const adviceText = (nodeId: number): string => `
 Later changes of topics, settings and replicas are lost, if the other voters made any. If several brokers remain, compare them: recover
 the one with the highest epoch, and among these the one with the highest offset. It refuses each broker that knows later changes.
 So also compare the brokers that are no voters. The recovered one must start with the controller role.
+A replica that fell behind after the last known change can lead without the later records.
+${reusedOffsetsWarning}
 Nothing was changed. With --execute, broker ${nodeId} becomes the only voter of the metadata quorum.
 `;
 

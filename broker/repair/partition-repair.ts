@@ -1,6 +1,7 @@
 // Replaces the log of one partition by its intact beginning, or by that of a backup. The new point covers no
 // record, so the next start scans this log, and rebuilds its indexes, epochs and transactions.
 
+import { reusedOffsetsWarning } from '../../common/admin-api/repair-advice.ts';
 import type { TopicId } from '../../common/base/brand.ts';
 import { logKey } from '../core/controller/brokers/shortened-logs.ts';
 import type { PartitionImage } from '../core/metadata/partition-image.ts';
@@ -28,7 +29,10 @@ function partitionNamed({ image, nodeId }: RepairContext, name: string): [TopicI
     throw refusal(`broker ${nodeId} has no partition ${name}; name it with its number, such as orders-0`);
   const other = [...partition.isr, ...partition.eligibleLeaderReplicas].find((id) => id !== nodeId);
   if (other !== undefined)
-    throw refusal(`broker ${other} has all records of ${name}: start both brokers, and this one copies them`);
+    throw refusal(
+      `broker ${other} has all records of ${name}: start both brokers, and this one copies them. ` +
+        `If that copy is damaged too, put ${name} of a backup into the data directory as ${name}.backup-stray`,
+    );
   return [topic!.id, partition];
 }
 
@@ -148,7 +152,7 @@ export async function planPartitionRepair(
       `Records of ${name} after the repair: ${range(after.logStartOffset, log.end)}`,
       `Lost from this replica: ${lost}`,
       ...uncertaintyOf(before),
-      ...(lost === 'none' ? [] : [copiesInBucket]),
+      ...(lost === 'none' ? [] : [copiesInBucket, reusedOffsetsWarning]),
       ...(after.logStartOffset > before.logStartOffset ? [startWarning(name, after.logStartOffset)] : []),
       ...(own.end > log.end ? [`Without --from, the log would reach up to offset ${own.end - 1}.`] : []),
       'Groups that have read further go back to the new end. The old files stay as stray folders.',

@@ -3,6 +3,7 @@
 // Only the write-ahead log knows the deletions and truncations since the checkpoint. Without them, a start
 // would take their logs for damaged. So they go into the points, as far as intact groups and the directories tell.
 
+import { reusedOffsetsWarning } from '../../common/admin-api/repair-advice.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import { EpochPairs } from '../../common/base/leader-epochs.ts';
 import { allLogs } from '../core/controller/brokers/shortened-logs.ts';
@@ -112,6 +113,7 @@ export async function planWalRepair(context: RepairContext): Promise<RepairPlan>
       'Each log keeps the records in its segments. After a power cut, they may lack those since the last checkpoint.',
       'Replicas copy these from other brokers. Without another replica they leave the log, and groups go back to the new end.',
       'They are lost then, unless a bucket has them: see `caudal kept list` after the start.',
+      reusedOffsetsWarning,
     ];
     return {
       lines: [

@@ -1,4 +1,5 @@
 /** `caudal mirror stop`, the failover. It says beforehand what may be lost, and afterwards which transactions it has aborted. */
+import { gapLimitsWarning } from '../../common/admin-api/repair-advice.ts';
 import { planFailover } from '../../client/admin/cuts/failover-plan.ts';
 import {
   alterMirror,
@@ -47,8 +48,9 @@ function planText(before: MirrorView, warnings: readonly MirrorRemark[], isWide:
     `  - Records that only the source cluster has. ${amount}\n`,
     '  - Open transactions. They are aborted here, even if the source cluster has committed them.\n',
     '  - The latest offsets of groups. Consumers may get some records again.\n',
-    'Each partition then skips the offsets that the source cluster may have used, so that a Spark or Flink job misses no new record.\n',
+    'Each partition then skips the offsets that the source cluster may have used, so that no new record gets a lost one.\n',
     "The gap is four times the estimate from the recent rate, and at least 10,000 offsets, unless the topic's caudal.offset.gap sets it.\n",
+    `${gapLimitsWarning}\n`,
     remarksBlock('Warnings:', warnings, { isWide }),
     ...['group-not-copied', 'groups-may-skip']
       .filter((advised) => warnings.some(({ cause }) => cause === advised))

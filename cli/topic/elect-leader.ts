@@ -2,6 +2,7 @@
  * `caudal topic elect-leader`: gives a leader to partitions whose complete replicas are lost, and names the loss. Without `--accept-loss`,
  * it only shows the plan. This file has the text; `client/admin/unclean-election.ts` decides.
  */
+import { gapLimitsWarning, reusedOffsetsWarning } from '../../common/admin-api/repair-advice.ts';
 import type { Candidate } from '../../client/admin/election/candidates.ts';
 import type { ElectionLoss, ShareGroupPosition } from '../../client/admin/election/loss.ts';
 import {
@@ -147,8 +148,8 @@ function plannedOutcome(topic: string, plan: ElectionPlan): ElectionOutcome {
 /** A summary has one line for all partitions, whose sizes differ. */
 const gapLine = ({ gapOffsets }: Candidate, form?: 'with size'): string =>
   gapOffsets === undefined
-    ? '  New records would get the lost offsets. A reader without a group, such as a Spark or Flink job, may skip them.'
-    : `  The log would skip ${form ? `about ${gapOffsets} ` : ''}offsets, so that no new record gets a lost one. The topic's caudal.offset.gap changes that.`;
+    ? `  ${reusedOffsetsWarning}`
+    : `  The log would skip ${form ? `about ${gapOffsets} ` : ''}offsets, so that no new record gets a lost one. The topic's caudal.offset.gap changes that. ${gapLimitsWarning}`;
 
 const tailLines = ({ broker, unprovenOffset }: Candidate): string[] =>
   unprovenOffset === undefined

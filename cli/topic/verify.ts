@@ -7,7 +7,6 @@ import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 
 export interface VerifyOptions {
-  /** Seconds. */
   /** Milliseconds. */
   readonly repairWait: number;
   readonly output: OutputForm;
@@ -40,7 +39,7 @@ function resultText(checks: readonly ReplicaCheck[], listed: readonly ReplicaChe
     `Intact replicas: ${intact} of ${checks.length}. The brokers have read ${readText(checks)}.\n` +
     (countOf(checks, 'damaged') === 0
       ? ''
-      : 'The brokers go on with the repair. If no replica has these offsets, see "Quarantined ranges" in the runbook.\n')
+      : 'The brokers go on with the repair. If no replica has these offsets, see "Quarantined ranges" in docs/reference/rare-incidents.md.\n')
   );
 }
 

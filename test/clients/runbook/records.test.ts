@@ -1,6 +1,7 @@
 // The sections of the runbook about disks, corrupt records and queues of a broker that runs.
 
 import assert from 'node:assert/strict';
+import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { storageLimits } from '../../../broker/limits.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
@@ -17,6 +18,7 @@ import {
   append,
   corrupt,
   metricsOf,
+  newPath,
   newTopic,
   skipWithoutMount,
   untilMetric,
@@ -133,7 +135,20 @@ scenario('The disk has failed', async () => {
   assert.deepEqual(await valuesOf(broker, 'failed'), ['a', 'b']);
 });
 
-scenario('Quarantined ranges', async (page) => {
+scenario('Quarantined ranges', async (page, context) => {
+  await newTopic(broker, 'saved', ['first', 'corrupt record']);
+  const folder = join(broker.dataFolder, 'saved-0');
+  const backup = await newPath(context);
+  await broker.stop();
+  await cp(folder, backup, { recursive: true });
+  await corrupt(folder, 'corrupt record');
+  await broker.start();
+  await append(broker, 'saved', ['later']);
+  await cp(backup, `${folder}.backup-stray`, { recursive: true });
+  assert.match(await page.run(broker, 'caudal topic verify TOPIC', { TOPIC: 'saved' }), /were repaired/);
+  await rm(`${folder}.backup-stray`, { recursive: true });
+  assert.deepEqual(await valuesOf(broker, 'saved'), ['first', 'corrupt record', 'later']);
+
   await newTopic(broker, 'bad', ['first', 'corrupt record', 'last']);
   await corruptRecord('bad', 'corrupt record');
   const fetched = await withWire(broker, (client) => client.fetchPartition('bad', { offset: 1 }));

@@ -98,7 +98,7 @@ export const topicConfigDefinitions = [
     valid: { oneOf: ['durable', 'replicated'] },
     importance: 'high',
     documentation:
-      'Durability guarantee of an acknowledgement. durable: each required replica has flushed the record to its disk with fsync. replicated: each required replica has the record in its page cache.',
+      'Durability guarantee of an acknowledgement. durable: each required replica has flushed the record to its disk with fsync. replicated: each required replica has the record in its page cache. If all of them lose power, acknowledged records can be lost, and new ones get their offsets.',
     synonyms: [{ name: 'log.flush.mode', scale: 1 }],
   },
   {

@@ -132,7 +132,7 @@ export class RangeRepairs {
       firstOffset: start.offset,
       continuesAt: end.offset,
       reason,
-      fix: 'start the other replicas, or see "Quarantined ranges" in the runbook',
+      fix: 'start the other replicas, or see "Quarantined ranges" in docs/reference/rare-incidents.md',
     });
   }
 
