@@ -9,7 +9,7 @@ INSTALLED := node_modules/.package-lock.json
 SOURCES := $(shell find common broker client operator console cli \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.svg' \) -not -name '*.test.ts' 2>/dev/null)
 
 .PHONY: help build run cluster test test-all suite long shifted explore repeat test-costs coverage programs lint format generate golden helm-golden
-.PHONY: screenshots add-release bench bench-report image example-image deploy undeploy clean
+.PHONY: release-check screenshots add-release bench bench-report image example-image deploy undeploy clean
 .DEFAULT_GOAL := build
 
 ## help: prints this list
@@ -57,6 +57,10 @@ suite: build
 ## long: runs them as extended suites, SCALE times as long: SUITES=test/sim/storage SCALE=40 SEED=7
 long: build
 	export TEST_SCALE=$(or $(SCALE),1) $(if $(SEED),CAUDAL_SEED=$(SEED)); $(RUN_SUITES)
+
+## release-check: runs the extended suite and the mutants, and writes the results into the manual: PARTS="tools clients"
+release-check: build
+	set -f; node scripts/release/check.ts $(PARTS); result=$$?; node scripts/reference-docs.ts && exit $$result
 
 ## shifted: runs the simulations with one more disk operation at each start and a slower network: TEST_DELAY_MS=1 SUITES=test/sim
 shifted: SUITES ?= test/sim

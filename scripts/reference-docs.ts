@@ -7,6 +7,7 @@ import { freshPage, type GeneratedPage, pagePath } from './generated-page.ts';
 import { limitPage } from './limit-docs.ts';
 import { metricPage } from './metric-docs.ts';
 import { protocolPage } from './protocol-docs.ts';
+import { releaseCheckPage } from './release/results-page.ts';
 import { resourcePage } from './resource-docs.ts';
 
 const pages: readonly GeneratedPage[] = [
@@ -16,6 +17,7 @@ const pages: readonly GeneratedPage[] = [
   metricPage,
   limitPage,
   resourcePage,
+  releaseCheckPage,
 ];
 
 for (const page of pages) {

@@ -9,12 +9,13 @@
  *
  * TEST_SCALE selects the long form. NO_SKIPS=1 makes a skipped test a failure, for machines on which everything is installed.
  * TEST_TOTALS names a file in which consecutive runs add up their results. TEST_END_SECONDS is the Unix time at which they must end.
- * TEST_MAKE replaces `make` in the printed commands.
+ * TEST_MAKE replaces `make` in the printed commands. TEST_STORES_RESULTS=1 stores the result of each file for the release check.
  */
 import { isAbsolute } from 'node:path';
 import { isAsInCi, isLongForm } from '../test/support/length.ts';
 import { loadPerProcessor, overloadPerProcessor } from '../test/support/machine-fault.ts';
 import { caseVariables } from '../test/support/seed.ts';
+import { storeResult } from './release/results.ts';
 import { storeCosts } from './tests/costs.ts';
 import { thisMachine, withFillers } from './tests/side-by-side.ts';
 import { filesOf, jobsOf, type TestJob } from './tests/suites.ts';
@@ -26,6 +27,10 @@ import { addToTotals, busySeconds, minutesTable, type Times, timesOf, verdictOf 
 const endSeconds = process.env['TEST_END_SECONDS'];
 const runLimitMs =
   endSeconds === undefined ? 120 * 60_000 : Math.max(0, 1000 * Number(endSeconds) - Date.now());
+
+// The tests of the runner start it too, and their files are no results of a release.
+const storesResults = process.env['TEST_STORES_RESULTS'] === '1';
+delete process.env['TEST_STORES_RESULTS'];
 
 const asked = process.argv.slice(2);
 const found = asked.map((name) => filesOf(name, isLongForm));
@@ -85,6 +90,7 @@ async function runOnce(job: TestJob): Promise<TestRun> {
 
 /** Counts the final result of a job. */
 function count({ files }: TestJob, run: TestRun): void {
+  if (storesResults) storeResult(files[0]!, run);
   Object.assign(costs, run.costs);
   counts.passed += run.passed;
   counts.skipped += run.skipped.length;

@@ -1,0 +1,47 @@
+/** The stored result of each file of the extended suite. It is committed, and a check that was interrupted continues from it. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import manifest from '../../package.json' with { type: 'json' };
+import type { TestRun } from '../tests/test-run.ts';
+import { subjectOf } from './extended-files.ts';
+
+export interface FileResult {
+  readonly release: string;
+  /** Those of its subject, at the time of the run. */
+  readonly programs: string;
+  readonly passed: number;
+  readonly failed: number;
+  /** The reasons of the skipped tests. */
+  readonly skips: readonly string[];
+  readonly minutes: number;
+}
+
+export type Results = Readonly<Record<string, FileResult>>;
+
+const resultsFile = 'scripts/release/results.json';
+
+export const release: string = manifest.version;
+
+export const readResults = (file: string = resultsFile): Results =>
+  JSON.parse(readFileSync(file, 'utf8')) as Results;
+
+/** A skipped test has not run, so it needs another attempt too. */
+export const isComplete = (result: FileResult | undefined): boolean =>
+  result?.release === release && result.failed === 0 && result.skips.length === 0 && result.passed > 0;
+
+export function storeResult(
+  path: string,
+  run: Pick<TestRun, 'passed' | 'failures' | 'skipped' | 'seconds'>,
+  file: string = resultsFile,
+): void {
+  const result: FileResult = {
+    release,
+    programs: subjectOf(path)?.programs ?? '',
+    passed: run.passed,
+    failed: run.failures.length,
+    skips: run.skipped,
+    minutes: Math.ceil(run.seconds / 60),
+  };
+  const all = Object.entries({ ...readResults(file), [path]: result }).sort(([a], [b]) => (a < b ? -1 : 1));
+  const lines = all.map(([name, one]) => `${JSON.stringify(name)}: ${JSON.stringify(one)}`);
+  writeFileSync(file, `{\n${lines.join(',\n')}\n}\n`);
+}
