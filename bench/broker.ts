@@ -12,7 +12,7 @@ type RegimeConfigs = Readonly<
   Record<PeerName, Readonly<Record<Durability, Readonly<Record<string, string>>>>>
 >;
 
-const topicConfigs: RegimeConfigs = {
+export const topicConfigs: RegimeConfigs = {
   kafka: { durable: { 'flush.messages': '1' }, 'page cache': {} },
   caudal: { durable: {}, 'page cache': { 'flush.mode': 'replicated' } },
 };

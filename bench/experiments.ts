@@ -21,6 +21,7 @@ import { fetch } from './rows/fetch.ts';
 import { firstRead } from './rows/first-read.ts';
 import { limitedVolume } from './rows/limited-volume.ts';
 import { manyBrokers } from './rows/many-brokers.ts';
+import { productionRows } from './rows/production.ts';
 import { replicated } from './rows/replicated.ts';
 import { sharedReplay } from './rows/shared-replay.ts';
 import { sickBroker } from './rows/sick-broker.ts';
@@ -36,6 +37,7 @@ import { truncatingFailover } from './volumes/truncating-failover.ts';
 export const experiments: readonly Experiment[] = [
   fleetOnSharedClusters,
   replicated,
+  productionRows,
   catchUp,
   // Its kills make a JVM cold, so it is the last one on the shared clusters.
   failover,

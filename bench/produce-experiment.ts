@@ -20,12 +20,26 @@ export interface BrokerCost {
   readonly cores: number;
 }
 
+/** One regime for both sides, or one for each. */
+export type Regime = Durability | { readonly theirs: Durability; readonly ours: Durability };
+
+export const regimes = {
+  bothSync: 'durable',
+  neitherSyncs: 'page cache',
+  defaults: { theirs: 'page cache', ours: 'durable' },
+} as const;
+
+export const regimeOf = (side: Side, regime: Regime): Durability =>
+  typeof regime === 'string' ? regime : side.ours ? regime.ours : regime.theirs;
+
+export const regimeText = (regime: Regime): string =>
+  typeof regime === 'string' ? regime : `${regime.theirs} (Kafka), ${regime.ours} (Caudal)`;
+
 export interface ProduceExperiment {
   readonly name: string;
   readonly how: string;
   readonly load: Omit<ProduceLoad, 'topic'>;
-  /** One regime for both sides, or one for each. */
-  readonly regime: Durability | { readonly theirs: Durability; readonly ours: Durability };
+  readonly regime: Regime;
   readonly measures: readonly Measure[];
   /** True: three brokers have a replica of each partition, and the first one leads them all. */
   readonly replicated?: boolean;
@@ -34,20 +48,21 @@ export interface ProduceExperiment {
 
 export function produceExperiment(options: ProduceExperiment): Experiment {
   const { name, how, load, regime, measures, replicated = false } = options;
-  const regimeOf = (side: Side): Durability =>
-    typeof regime === 'string' ? regime : side.ours ? regime.ours : regime.theirs;
   return {
     name,
     how,
     measures,
     usesSharedBrokers: !replicated,
     usesSharedClusters: replicated,
-    regime: typeof regime === 'string' ? regime : `${regime.theirs} (Kafka), ${regime.ours} (Caudal)`,
+    regime: regimeText(regime),
     run: async (side, { seconds, bytesMax }) => {
       const cluster = replicated ? await side.cluster() : undefined;
       const broker = cluster?.first ?? (await side.shared());
       const pids = cluster?.pids ?? [broker.pid];
-      const topic = await broker.createTopic({ partitions: load.partitions ?? 1, regime: regimeOf(side) });
+      const topic = await broker.createTopic({
+        partitions: load.partitions ?? 1,
+        regime: regimeOf(side, regime),
+      });
       const {
         result: figures,
         cpuSeconds,

@@ -118,6 +118,7 @@ if (isLongForm) {
   const withoutJava = await skipWithout('cc', 'java');
   testRows('Apache Kafka', [6, 7, 12], withoutJava, sides);
   testRows('many small clients', [1, 2, 4], await skipWithout('go'));
+  testRows('TLS and lz4', [44], await skipWithout('cc', 'go', 'java'), sides);
   testRows('single brokers', [13, 18]);
   testRows('clusters', [8, 9, 10, 15, 17]);
   testRows('an aged broker', [19, 20, 21], skipWithoutMemoryLimit);

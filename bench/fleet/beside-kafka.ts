@@ -8,6 +8,7 @@ import type { Experiment } from '../experiment.ts';
 import { figure } from '../figures.ts';
 import { costsOf, residentBytesOf } from '../process-facts.ts';
 import type { Side } from '../side.ts';
+import { spreadOf } from '../statistics.ts';
 import { Fleet, type FleetOptions, type FleetWindow, recordBytes, windowSeconds } from './fleet.ts';
 import {
   causeFigures,
@@ -19,7 +20,7 @@ import {
   inRow,
   ofCaudal,
 } from './fleet-experiment.ts';
-import { type FleetWrite, percentileOf } from './writes.ts';
+import { contains, type FleetWrite, percentileOf } from './writes.ts';
 
 const rates = [300, 1000, 3000];
 const usualRate = 1000;
@@ -135,6 +136,20 @@ async function warmUp(fleet: Fleet, seconds: number): Promise<FleetFigures> {
   };
 }
 
+/** A pause includes the time in which the collector waits for a core. */
+function pauseFigures(fleet: Fleet, windows: readonly FleetWindow[]): FleetFigures {
+  const pauses = fleet
+    .events()
+    .filter(({ cause, fromMs }) => cause === 'Collection' && windows.some((one) => contains(one, fromMs)))
+    .map(({ fromMs, toMs }) => toMs - fromMs);
+  if (pauses.length === 0) return {};
+  const totalOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
+  const windowsMs = totalOf(windows.map(({ fromMs, toMs }) => toMs - fromMs));
+  const { median, max } = spreadOf(pauses);
+  const fleetPauseTime = (100 * totalOf(pauses)) / windowsMs / fleet.pids.length;
+  return { fleetPauseP50: median, fleetPauseMax: max, fleetPauseTime };
+}
+
 /** The fleets of both sides, while row 1 runs. */
 const connected = new Set<Fleet>();
 
@@ -177,6 +192,9 @@ export const plainFleet: Experiment = fleetExperiment({
         unit: 'MB/s',
         metric: `rate for each core at ${figure(rate)} records/s`,
       })),
+      { key: 'fleetPauseP50', unit: 'ms', metric: 'median pause of the garbage collector' },
+      { key: 'fleetPauseMax', unit: 'ms', metric: 'its longest pause' },
+      { key: 'fleetPauseTime', unit: '%', metric: 'time of a broker in these pauses' },
       ...causeMeasures('fleetSlow', 'slowest 1 % at 1,000 records/s'),
     ]),
   ]),
@@ -209,6 +227,7 @@ export const plainFleet: Experiment = fleetExperiment({
       ...usual.pooled(),
       ...high.pooled(),
       ...causeFigures('fleetSlow', usual.writes, fleet.events()),
+      ...pauseFigures(fleet, [...low.windows, ...usual.windows, ...high.windows]),
       fleetDiskBytes:
         low.windows.reduce((sum, { diskBytes }) => sum + diskBytes, 0) / low.writes.length / 1000,
     }));

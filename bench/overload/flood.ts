@@ -1,5 +1,5 @@
 /**
- * Producers of a real client, all in one process. Each has a buffer of 32 MiB, and waits when that is full. None compresses, and keys
+ * Producers of a real client, all in one process. Each has a buffer of 32 MiB, and waits when that is full. By default, none compresses. Keys
  * spread the records over all partitions. With acks=all they are idempotent.
  *
  * The three programs take the arguments `bootstrap topic record-bytes acks`, and for TLS with SCRAM also `authority user password`.
@@ -38,6 +38,8 @@ export interface FloodKind {
   readonly acks: '0' | '1' | 'all';
   /** TLS and SCRAM. The cluster must know `floodLogin`. */
   readonly isSecure?: boolean;
+  /** Only for franz-go. The values are then JSON, and the codec is lz4. */
+  readonly compresses?: boolean;
 }
 
 export class Flood {
@@ -59,7 +61,8 @@ export class Flood {
     const bootstrap = isSecure ? secure.addresses.join() : cluster.bootstrap;
     const login = isSecure ? [secure.authorityFile, floodLogin.user, floodLogin.password] : [];
     const command = [...(await floodCommands[client]()), bootstrap, topic, `${recordBytes}`, acks, ...login];
-    return new Flood(kind, LoadProcess.start(command, owned));
+    const prefix = kind.compresses === true ? ['env', 'FLOOD_COMPRESSES=1'] : [];
+    return new Flood(kind, LoadProcess.start([...prefix, ...command], owned));
   }
 
   /** The rate is that of all producers together. Their number cannot fall. */

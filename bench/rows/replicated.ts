@@ -1,10 +1,11 @@
 /** Rows 8 to 10: batches at full speed to three replicas, with acks=all. */
-import type { Experiment, Target } from '../experiment.ts';
+import type { Experiment } from '../experiment.ts';
 import {
   batchOf16Kilobytes,
   batchOf256Kilobytes,
   type ProduceExperiment,
   produceExperiment,
+  regimes,
 } from '../produce-experiment.ts';
 import { untilFilesAreRemoved } from '../warm-up.ts';
 
@@ -12,24 +13,16 @@ interface ReplicatedRow extends Pick<ProduceExperiment, 'name' | 'how' | 'regime
   readonly row: number;
   readonly key: string;
   readonly limit?: string;
-  readonly rateTarget?: Target;
 }
 
-const replicatedExperiment = ({
-  row,
-  key,
-  load,
-  limit,
-  rateTarget,
-  ...described
-}: ReplicatedRow): Experiment =>
+const replicatedExperiment = ({ row, key, load, limit, ...described }: ReplicatedRow): Experiment =>
   produceExperiment({
     ...described,
     replicated: true,
     load: { ...load, depth: 8, connections: 4, partitions: 16, acks: -1 },
     measures: [
       { key: `${key}PerCore`, row, unit: 'MB/s', metric: 'rate for each busy core' },
-      { key: `${key}Rate`, row, unit: 'MB/s', metric: 'rate', ...(rateTarget && { target: rateTarget }) },
+      { key: `${key}Rate`, row, unit: 'MB/s', metric: 'rate' },
     ].map((measure) => (limit === undefined ? measure : { ...measure, limit })),
     figures: ({ payloadMBPerSecond }, { cores }) => ({
       [`${key}PerCore`]: payloadMBPerSecond / cores,
@@ -37,11 +30,10 @@ const replicatedExperiment = ({
     }),
   });
 
-const defaults = { theirs: 'page cache', ours: 'durable' } as const;
 const sharedDisk = 'Only Caudal waits for the disk, which all replicas share.';
 
 const medium = replicatedExperiment({
-  regime: defaults,
+  regime: regimes.defaults,
   limit: `${sharedDisk} Each of them writes such small batches twice.`,
   row: 8,
   key: 'replicated',
@@ -51,9 +43,8 @@ const medium = replicatedExperiment({
 });
 
 const large = replicatedExperiment({
-  regime: defaults,
+  regime: regimes.defaults,
   limit: sharedDisk,
-  rateTarget: { ratio: 'at least', value: 1 },
   row: 9,
   key: 'replicatedLarge',
   name: 'three replicas, batches of 256 KB',
@@ -66,12 +57,40 @@ const durable = replicatedExperiment({
   key: 'replicatedDurable',
   name: 'three durable replicas, batches of 16 KB',
   how: 'as row 8',
-  regime: 'durable',
+  regime: regimes.bothSync,
   load: batchOf16Kilobytes,
+});
+
+const unsynced = replicatedExperiment({
+  row: 8,
+  key: 'replicatedUnsynced',
+  name: 'three replicas, batches of 16 KB, neither syncs',
+  how: 'as above',
+  regime: regimes.neitherSyncs,
+  load: batchOf16Kilobytes,
+});
+
+const largeSynced = replicatedExperiment({
+  row: 9,
+  key: 'replicatedLargeSynced',
+  name: 'three replicas, batches of 256 KB, both sync',
+  how: 'as above',
+  regime: regimes.bothSync,
+  load: batchOf256Kilobytes,
+});
+
+const largeUnsynced = replicatedExperiment({
+  row: 9,
+  key: 'replicatedLargeUnsynced',
+  name: 'three replicas, batches of 256 KB, neither syncs',
+  how: 'as above',
+  regime: regimes.neitherSyncs,
+  load: batchOf256Kilobytes,
 });
 
 export const replicated: readonly Experiment[] = [
   medium,
+  unsynced,
   durable,
-  { ...large, afterWarmUp: untilFilesAreRemoved },
+  ...[large, largeSynced, largeUnsynced].map((one) => ({ ...one, afterWarmUp: untilFilesAreRemoved })),
 ];

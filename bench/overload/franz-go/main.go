@@ -10,6 +10,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"log"
+	"math/rand/v2"
 	"os"
 	"strconv"
 	"strings"
@@ -30,6 +31,7 @@ const (
 var (
 	servers, topic, recordBytes, acks = os.Args[1], os.Args[2], os.Args[3], os.Args[4]
 	login                             = os.Args[5:]
+	compresses                        = os.Getenv("FLOOD_COMPRESSES") != ""
 
 	numbers, gapNs atomic.Int64
 
@@ -70,6 +72,9 @@ func newProducer() *kgo.Client {
 		// Only the bytes limit the buffer.
 		kgo.MaxBufferedRecords(bufferBytes),
 	}
+	if compresses {
+		options = append(options, kgo.ProducerBatchCompression(kgo.Lz4Compression()))
+	}
 	switch acks {
 	case "0":
 		options = append(options, kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.NoAck()))
@@ -92,15 +97,34 @@ func note(record *kgo.Record, err error) {
 	acknowledged[number] = true
 }
 
-func produce(ctx context.Context, producer *kgo.Client, value []byte) {
+// newValues returns one value of zeros, or more JSON values than the window of lz4 can hold.
+func newValues(size int) [][]byte {
+	if !compresses {
+		return [][]byte{make([]byte, size)}
+	}
+	random := rand.New(rand.NewPCG(1, 2))
+	values := make([][]byte, 1024)
+	for at := range values {
+		text := "["
+		for len(text) < size {
+			text += fmt.Sprintf(`{"order":%d,"customer":"%08x","status":"shipped","currency":"EUR","amount":%d},`,
+				random.IntN(1e6), random.Uint32(), random.IntN(1e4))
+		}
+		values[at] = []byte(text[:size])
+	}
+	return values
+}
+
+func produce(ctx context.Context, producer *kgo.Client, values [][]byte) {
 	for due := time.Now(); ctx.Err() == nil; due = due.Add(time.Duration(gapNs.Load())) {
 		if ahead := time.Until(due); ahead > 0 {
 			time.Sleep(max(ahead, 5*time.Millisecond))
 		} else if ahead < -time.Second {
 			due = time.Now().Add(-time.Second)
 		}
-		key := binary.BigEndian.AppendUint64(nil, uint64(numbers.Add(1)))
-		producer.Produce(ctx, &kgo.Record{Key: key, Value: value}, note)
+		number := numbers.Add(1)
+		key := binary.BigEndian.AppendUint64(nil, uint64(number))
+		producer.Produce(ctx, &kgo.Record{Key: key, Value: values[int(number)%len(values)]}, note)
 	}
 }
 
@@ -133,7 +157,7 @@ func audit() {
 func main() {
 	size, err := strconv.Atoi(recordBytes)
 	check(err)
-	value := make([]byte, size)
+	values := newValues(size)
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	var producers []*kgo.Client
@@ -157,7 +181,7 @@ func main() {
 		for int64(len(producers)) < count {
 			producer := newProducer()
 			producers = append(producers, producer)
-			go produce(ctx, producer, value)
+			go produce(ctx, producer, values)
 		}
 		fmt.Println("started")
 	}
