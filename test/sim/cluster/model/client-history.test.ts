@@ -95,3 +95,17 @@ test('a confirmed deletion binds the leaders of its epoch and of later ones, fro
   for (const epoch of [3, 4])
     assert.throws(() => partition.expectStart(epoch)(4), /after a deletion up to 5/);
 });
+
+test('retention by size counts an unseen copy of a retried batch only after the expiry of its producer', () => {
+  for (const nowMs of [999, 1_000]) {
+    const { time, history, send } = historyWith({ retentionBytes: 200 });
+    history.acknowledged(send(), 0);
+    const retried = Object.assign(send(), { bytes: 100, attempts: 2 });
+    history.acknowledged(retried, 1);
+    time.nowMs = nowMs;
+    history.sawStart(place, 1);
+    const judge = (): void => history.of(place).judge(() => undefined);
+    if (nowMs < 1_000) assert.throws(judge, /is lost/);
+    else judge();
+  }
+});

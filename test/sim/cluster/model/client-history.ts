@@ -67,7 +67,10 @@ export class ClientHistory {
   of(place: TopicPlace): SeenPartition {
     const name = nameOf(place);
     if (!this.#partitions.has(name))
-      this.#partitions.set(name, new SeenPartition(name, this.#options.promiseOf(place.topic)));
+      this.#partitions.set(
+        name,
+        new SeenPartition(name, this.#options.promiseOf(place.topic), this.#options.producerMs),
+      );
     return this.#partitions.get(name)!;
   }
 

@@ -29,6 +29,7 @@ export class SeenPartition {
   /** The highest high watermark that a fetch has reported. */
   end = 0;
   readonly #promise: TopicPromise;
+  readonly #producerMs: number;
   /** By offset, the first time at which a replica has reported a start above it. */
   readonly #passedAtMs: number[] = [];
   /** By offset, the first time at which a Fetch response has left it out. */
@@ -37,8 +38,9 @@ export class SeenPartition {
   /** By the base offset of a fetched batch. */
   readonly #leaderEpochs = new Map<number, number>();
 
-  constructor(name: string, promise: TopicPromise) {
+  constructor(name: string, promise: TopicPromise, producerMs: number) {
     this.name = name;
+    this.#producerMs = producerMs;
     this.#promise = promise;
   }
 
@@ -142,14 +144,23 @@ export class SeenPartition {
     return value === null && atMs - batch.sentAtMs >= tombstoneMs ? 'delete.retention.ms' : undefined;
   }
 
+  /** Once its producer may have expired, each attempt can leave a copy that no client sees. */
+  #copiesAfter(
+    { records, transaction, sentAtMs, attempts }: SentBatch,
+    offset: number,
+    atMs: number,
+  ): number {
+    const bases = new Set(records.flatMap(({ offsets }, index) => offsets.map((own) => own - index)));
+    const mayRepeat = transaction === undefined && atMs - sentAtMs >= this.#producerMs;
+    const unseen = Math.max(0, (mayRepeat ? attempts : 1) - bases.size);
+    return unseen + [...bases].filter((base) => base > offset).length;
+  }
+
   /** The most bytes that the log can have had after this offset at that time. */
   #bytesAfter(offset: number, atMs: number): number {
     let bytes = 0;
-    for (const { records, sentAtMs, bytes: size } of this.batches) {
-      const { offsets } = records[0]!;
-      const copies = offsets.length === 0 ? 1 : offsets.filter((base) => base > offset).length;
-      if (sentAtMs <= atMs) bytes += copies * size;
-    }
+    for (const batch of this.batches)
+      if (batch.sentAtMs <= atMs) bytes += this.#copiesAfter(batch, offset, atMs) * batch.bytes;
     for (let later = offset + 1; later < Math.max(this.end, this.records.length); later++) {
       const record = this.records[later];
       if (record === undefined) bytes += markerBytes;
