@@ -143,7 +143,8 @@ test('the Java producer splits a batch above the limit, and delivers each record
   await client.createTopic('wide', { configs: { 'caudal.record.validation': 'always' } });
   const payloads = join(dirname(broker.logFile), 'payloads.txt');
   await writeFile(payloads, row.toString().repeat(10));
-  const tools = await OfficialTools.start(['-Xmx1g']);
+  // A split allocates `batch.size` for each MB of the decompressed batch, and several large batches can be in flight.
+  const tools = await OfficialTools.start(['-Xmx3g']);
   context.after(() => tools.close());
   // Java lowers its estimate of the compression ratio with each batch. Its batches exceed the limit after about 1.1 GB.
   const records = 38_000;
@@ -156,6 +157,6 @@ test('the Java producer splits a batch above the limit, and delivers each record
   ]);
   assert.equal(exit, 0, stdout + stderr);
   assert.match(await readFile(broker.logFile, 'utf8'), /a compressed batch was rejected/);
-  assert.equal(await client.highWatermark('wide'), records);
+  assert.equal(await client.highWatermark('wide'), records, (stdout + stderr).slice(-4_000));
   context.diagnostic(`a peak of ${useOf(broker.pid!).peakMiB} MiB`);
 });

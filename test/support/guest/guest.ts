@@ -5,7 +5,7 @@
  * Without /dev/kvm, its processor is emulated and many times slower. So tests in it must not judge time.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { administratorPath } from '../kubernetes/daemon.ts';
 import { ClusterNetwork } from '../kubernetes/network.ts';
@@ -33,6 +33,10 @@ export async function skipWithoutGuest(): Promise<string | false> {
   if (kernel?.code !== 0) return skipBecause("apt does not know Debian's package linux-image-amd64");
   return skipWithoutPackages('qemu-system-x86', 'iproute2', 'e2fsprogs');
 }
+
+/** Some virtual machines offer a KVM without the processor's support, such as PVM. Debian's kernel hangs in it. */
+const canUseKvm = (): boolean =>
+  existsSync('/dev/kvm') && /\b(?:vmx|svm)\b/.test(readFileSync('/proc/cpuinfo', 'utf8'));
 
 export const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
@@ -78,7 +82,7 @@ export class Guest {
     await mustRun('env', [...within, 'sh', '-c', tap], { env });
     const limits = `throttling.bps-write=${volumeBytesPerSecond},throttling.iops-write=${volumeOperationsPerSecond}`;
     const machine = [
-      existsSync('/dev/kvm') ? ['-accel', 'kvm', '-cpu', 'host'] : ['-accel', 'tcg', '-cpu', 'Westmere'],
+      canUseKvm() ? ['-accel', 'kvm', '-cpu', 'host'] : ['-accel', 'tcg', '-cpu', 'Westmere'],
       ['-nodefaults', '-no-reboot', '-display', 'none', '-m', String(memoryMiB)],
       ['-kernel', kernel, '-initrd', initrd, '-append', 'console=ttyS0 quiet panic=-1 mitigations=off'],
       ['-serial', `file:${join(this.#folder, 'console.log')}`, '-serial', 'stdio'],
