@@ -231,6 +231,16 @@ story(
   },
 );
 
+story('an old copy that leads again has the present settings of its topic', [1, 2], async (cluster) => {
+  await moveSlowly(cluster);
+  cluster.kill(2);
+  await cluster.until(() => cluster.isFenced(2));
+  await cluster.raw.alterTopic(orders, { 'retention.ms': '-1' });
+  await reassign(cluster.client.cluster, { topic: orders, partition: 0 }, [1]);
+  await cluster.until(() => cluster.replica(1) !== undefined);
+  assert.deepEqual([cluster.log(1).logEndOffset, cluster.log(1).config.retentionMs], [50, -1]);
+});
+
 story('a drain ends only when the broker has no copy that is still needed', [1], async (cluster) => {
   const slowRead = async (): Promise<void> => {
     await cluster.until(() => cluster.partition().replicas.every((id) => id !== 1));

@@ -253,10 +253,18 @@ export class HostedTopics {
   /** Deletes the copy of a partition that was moved to other brokers. The partition may return later. */
   #leave(topic: HostedTopic, index: number, replica: Replica, mayBeLast = false): void {
     assert(replica.partition === index, 'a replica stands at the index of its partition');
-    const { rules } = this.#options;
+    const { rules, store } = this.#options;
     const reasonNow = (): RemovalReason =>
       mayBeLast ? 'unchecked-replica' : leavingLogReason(replica, topic.image, rules());
-    this.#leaving.dropReplica(replica, reasonNow, () => this.#onLeft(topic, index));
+    this.#leaving.dropReplica(replica, reasonNow, () => {
+      if (store.byTopicId(topic.id, index) === replica.stored) {
+        // A waiting log gets no changes of the settings.
+        store.configure(replica.stored, topic.config);
+        topic.replicas[index] = this.#newReplica(topic, index);
+        this.#applyPartition(topic, index);
+        this.#onLateLeader(topic, index);
+      } else this.#onLeft(topic, index);
+    });
   }
 
   /** The partition may have returned, or was never meant to leave. */

@@ -44,7 +44,7 @@ export class LeavingLogs {
     };
   }
 
-  /** The reason may change while the log waits: after a loss, it may have the last copy of records. */
+  /** The reason may change while the log waits: after a loss, it may have the last copy of records. At `onLeft`, a log that is reused is still open. */
   dropReplica(replica: Replica, reasonNow: () => RemovalReason, onLeft: () => void): void {
     const { stored } = replica;
     const onDropped = this.#begin(stored.log, onLeft);
@@ -54,14 +54,17 @@ export class LeavingLogs {
     const waiting = reasonNow() === 'other-replica' ? lastCopies?.untilReplaced(stored.log) : undefined;
     if (waiting === undefined) return this.#work.run(drop, stored.log.segments.length);
     store.leaving.add(stored);
-    void waiting.then((verdict) =>
-      this.#work.run(() => {
+    void waiting.then((verdict) => {
+      const end = (): void => {
         store.leaving.delete(stored);
         // Its topic may have been deleted meanwhile.
         if (stored.log.closed || verdict === 'reuse') onDropped();
         else drop();
-      }, stored.log.segments.length),
-    );
+      };
+      // The metadata could change before a later step, and nothing would own the log then.
+      if (verdict === 'reuse') end();
+      else this.#work.run(end, stored.log.segments.length);
+    });
   }
 
   dropTopic(id: TopicId, replicas: readonly (Replica | undefined)[], keepsFolders: boolean): void {
