@@ -8,7 +8,7 @@
 import { spawnSync } from 'node:child_process';
 import { filesOf } from '../tests/suites.ts';
 import { extendedFiles, subjectOf } from './extended-files.ts';
-import { isComplete, readResults, release } from './results.ts';
+import { forgetResults, isComplete, readResults, release } from './results.ts';
 import { parts } from './subjects.ts';
 
 const extended = extendedFiles();
@@ -20,12 +20,23 @@ function filesToRun(name: string): string[] {
   return extended.filter((path) => subjectOf(path)?.part === name && !isComplete(results[path]));
 }
 
+const overrides = ['CAUDAL_PEER', 'CAUDAL_COMMAND', 'CAUDAL_SEED', 'TEST_DELAY_MS'].filter(
+  (name) => name in process.env,
+);
+if (overrides.length > 0) {
+  console.error(`unset ${overrides.join(' and ')}: the check must run this product, with the usual cases`);
+  process.exit(2);
+}
+
 const names = process.argv.length > 2 ? process.argv.slice(2) : parts;
 const unknown = names.filter((name) => !isPart(name) && filesToRun(name).length === 0);
 if (unknown.length > 0) {
   console.error(`no part, and no extended tests: ${unknown.join(', ')}. The parts are ${parts.join(', ')}.`);
   process.exit(2);
 }
+
+// Otherwise an interrupted run would leave passes from before the fix.
+forgetResults(names.filter((name) => !isPart(name)).flatMap(filesToRun));
 
 for (const name of names) {
   const files = filesToRun(name);

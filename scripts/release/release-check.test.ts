@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { extendedFiles, subjectOf } from './extended-files.ts';
-import { isComplete, readResults, storeResult } from './results.ts';
+import { forgetResults, isComplete, readResults, storeResult } from './results.ts';
 import { verdictOf } from './results-page.ts';
 import { subjects } from './subjects.ts';
 
@@ -62,4 +62,6 @@ test('a failure, a skip and a missing result show in the table, and run again', 
   assert.equal(verdictOf([good, undefined]), '2 passed. Not run: 1 of 2 files have no result yet');
   const results = [good, bad, skipped, undefined, { ...good!, release: '0.1.0' }];
   assert.deepEqual(results.map(isComplete), [true, false, false, false, false]);
+  forgetResults(['good'], file);
+  assert.deepEqual(Object.keys(readResults(file)), ['bad', 'skipped']);
 });

@@ -41,7 +41,16 @@ export function storeResult(
     skips: run.skipped,
     minutes: Math.ceil(run.seconds / 60),
   };
-  const all = Object.entries({ ...readResults(file), [path]: result }).sort(([a], [b]) => (a < b ? -1 : 1));
-  const lines = all.map(([name, one]) => `${JSON.stringify(name)}: ${JSON.stringify(one)}`);
-  writeFileSync(file, `{\n${lines.join(',\n')}\n}\n`);
+  writeResults(Object.entries({ ...readResults(file), [path]: result }), file);
+}
+
+export function forgetResults(paths: readonly string[], file: string = resultsFile): void {
+  const others = Object.entries(readResults(file)).filter(([path]) => !paths.includes(path));
+  writeResults(others, file);
+}
+
+/** Each file has one line, so that git can merge the results of two machines. */
+function writeResults(results: readonly (readonly [string, FileResult])[], file: string): void {
+  const lines = results.map(([path, result]) => `${JSON.stringify(path)}: ${JSON.stringify(result)}`);
+  writeFileSync(file, `{\n${lines.sort().join(',\n')}\n}\n`);
 }
