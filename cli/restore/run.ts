@@ -1,5 +1,5 @@
 /** `caudal restore run` */
-import { gapLimitsWarning } from '../../common/admin-api/repair-advice.ts';
+import { restoreGapWarning } from '../../common/admin-api/repair-advice.ts';
 import { restoreFolder, type RestoreResult } from '../../broker/features/backups/real/restore.ts';
 import { printable } from '../../common/base/printable.ts';
 import { resumeClusterCommand } from '../../common/admin-api/retention-pause.ts';
@@ -23,7 +23,7 @@ export interface RunOptions extends BucketOptions {
   readonly cloneCredentials?: string;
 }
 
-const gapNote = `Each partition will skip at least 10,000 offsets, so that no new record gets a lost one. To change that, start the brokers with caudal.log.offset.gap.\n${gapLimitsWarning}`;
+const gapNote = `Each partition will skip at least 10,000 offsets, so that no new record gets a lost one. To change that, start the brokers with caudal.log.offset.gap.\n${restoreGapWarning}`;
 
 /** The JSON output has all. */
 const listedMax = 20;

@@ -1,5 +1,5 @@
 /** `caudal restore topic`: restores one topic, lists the points that have it, or cancels its restore. */
-import { gapLimitsWarning } from '../../common/admin-api/repair-advice.ts';
+import { restoreGapWarning } from '../../common/admin-api/repair-advice.ts';
 import { type RestoredGroup, restoreGroupOffsets } from '../../client/groups/restored-groups.ts';
 import {
   cancelTopicRestore,
@@ -130,7 +130,7 @@ async function gapSizesOf(cluster: Cluster, { name, source, partitions }: Restor
 const readersNote = (gapSizes: readonly number[]): string =>
   gapSizes.length === 0
     ? 'A reader without a group, such as a Spark or Flink job, skips new records if it is beyond END. Move it back before it runs again.'
-    : `Each partition skips at least ${countText(Math.min(...gapSizes))} offsets after END, so that no new record gets a lost one.\n${gapLimitsWarning}`;
+    : `Each partition skips at least ${countText(Math.min(...gapSizes))} offsets after END, so that no new record gets a lost one.\n${restoreGapWarning}`;
 
 function resultText(
   restored: RestoredTopic,

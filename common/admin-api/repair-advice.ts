@@ -17,3 +17,5 @@ export const reusedOffsetsWarning =
 /** For an operation that leaves an offset gap. */
 export const gapLimitsWarning =
   'A reader without a group, such as a Spark or Flink job, can still skip records: if it is beyond the gap, or has passed a transaction whose abort is lost.';
+
+export const restoreGapWarning: string = `${gapLimitsWarning} A partition that the restore lacks gets no gap if you add it again.`;
