@@ -14,6 +14,22 @@ export const deletionBugs: readonly PlantedBug[] = [
     words: ['deletionBelowMinimum'],
   },
   {
+    name: 'a follower does not report a start that it has moved by itself',
+    file: 'broker/host/replication/follower/partition-follower.ts',
+    find: '|| stored.log.logStartOffset > this.#reportedStart',
+    replace: '',
+    expects: /the leader learns the start of its follower/,
+    words: ['followerDeletesFirst'],
+  },
+  {
+    name: 'a busy follower misses the start of its leader',
+    file: 'broker/host/replication/follower/partition-follower.ts',
+    find: 'response.logStartOffset > this.#reportedStart',
+    replace: 'false',
+    expects: /the follower learns the start of its leader/,
+    words: ['followerDeletesFirst'],
+  },
+  {
     name: 'a deletion waits on when the ISR becomes too small',
     file: 'broker/host/replication/leader-acks.ts',
     find: "this.#starts.refuse(-1, 'too-few-replicas');",

@@ -1,5 +1,6 @@
 /** A confirmed DeleteRecords is final through each clean election. */
 import assert from 'node:assert/strict';
+import { offset as toOffset } from '../../../common/base/brand.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
 import { type Actors, assertPending, twoInSync } from '../scenario/scenario.ts';
@@ -56,6 +57,22 @@ export async function deletionBelowMinimum(actors: Actors): Promise<void> {
   assert.equal(await deleteBefore(actors, 3, 3), 3);
   cluster.kill(3);
   await assertStartAt(actors, 2, 3);
+}
+
+/** The follower's own retention comes first. In the second round, its new start is not durable yet when that of the leader arrives. */
+export async function followerDeletesFirst(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  await fill(actors, [2, 3], twoInSync);
+  const { stored } = cluster.replica(3);
+  const retainFrom = (start: number): Promise<void> =>
+    cluster.broker(3).storage.store.deleteRecordsBefore(stored, toOffset(start), 'retention');
+  await cluster.world.sleep(100);
+  await retainFrom(1);
+  assert.equal(await deleteBefore(actors, 2, 1), 1, 'the leader learns the start of its follower');
+  await cluster.world.sleep(100);
+  cluster.machine(3).diskSlowness = 100;
+  const [, start] = await Promise.all([retainFrom(2), deleteBefore(actors, 2, 3)]);
+  assert.equal(start, 3, 'the follower learns the start of its leader');
 }
 
 export async function shrinkDuringDeletion(actors: Actors): Promise<void> {

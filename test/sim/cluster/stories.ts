@@ -43,6 +43,8 @@ export const stories: Readonly<Record<string, Story>> = {
   'a write waits on for the followers that a reassignment keeps': replicas.writeAcrossEpochs,
   'a leader that does not tell its min.insync.replicas has no ELR': leaderWithUnknownMinimum,
   'DeleteRecords and its retries are not confirmed below min.insync.replicas': deletions.deletionBelowMinimum,
+  'DeleteRecords is confirmed if a follower has deleted the records by itself':
+    deletions.followerDeletesFirst,
   'a waiting DeleteRecords fails when the ISR becomes too small': deletions.shrinkDuringDeletion,
   'a follower joins the ISR only with a confirmed deletion': deletions.joinAfterDeletion,
   'a follower joins the ISR of a new leader only with the deletions of the earlier one':

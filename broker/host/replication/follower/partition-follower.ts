@@ -115,6 +115,8 @@ export class PartitionFollower implements ReadablePartition {
   isBulk = false;
   /** Records below it were written before the last response. */
   #writtenTo = 0;
+  /** The log start offset in the last request. A fetch session keeps it, although retention may move the start meanwhile. */
+  #reportedStart = 0;
   #state: 'fetching' | 'converting' | 'ended' = 'fetching';
   /** The last step has failed, and this was logged. */
   #hasFailed = false;
@@ -187,6 +189,7 @@ export class PartitionFollower implements ReadablePartition {
   request(maxBytes: number): FetchRequestPartition {
     const { log } = this.stored;
     assert(this.canFetch, 'a follower fetched before its records were durable');
+    this.#reportedStart = log.logStartOffset;
     const request: FetchRequestPartition = {
       partition: this.partition,
       currentLeaderEpoch: this.leaderEpoch,
@@ -219,7 +222,9 @@ export class PartitionFollower implements ReadablePartition {
     )
       this.uploaded = uploadedIn(response.unknownTags);
     if (this.mode.awaitsCheckpoint) return 'failed';
-    if (this.#state === 'ended' || !this.canFetch) return 'same';
+    if (this.#state === 'ended') return 'same';
+    // A session tells the start of the leader only once, unless the partition leaves it for a pause.
+    if (!this.canFetch) return response.logStartOffset > this.#reportedStart ? 'failed' : 'same';
     if (this.#state === 'converting') return 'failed';
     // The disk has rejected records since the request. The missing offsets would look like a gap that compaction has left.
     if (fetchOffset > this.#fetchOffset) return 'failed';
@@ -254,7 +259,8 @@ export class PartitionFollower implements ReadablePartition {
   #copy(response: FetchResponsePartition, chunk: Chunk | undefined): FollowerStep | Promise<FollowerStep> {
     const { store, crc32c, scheduleFlush } = this.#context;
     const { stored } = this;
-    const hasNewStart = this.#start.follow(response.logStartOffset);
+    const hasNewStart =
+      this.#start.follow(response.logStartOffset) || stored.log.logStartOffset > this.#reportedStart;
     const position: CopyPosition = {
       logEndOffset: stored.log.logEndOffset,
       lastEpoch: this.#lastEpoch,
