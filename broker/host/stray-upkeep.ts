@@ -133,7 +133,7 @@ export class StrayUpkeep {
     }
     await this.#trim(folder, start);
     const isCovered = (): Promise<boolean | undefined> =>
-      this.#leaderHasAll(id, lastEpochOf(tail, state), { start, end });
+      this.#leaderHasAll(id, lastEpochOf(tail, state), { start, end, gap: tail.gap });
     const wasCovered = await isCovered();
     if (wasCovered !== true) return wasCovered === false ? onlyCopy : undefined;
     // The read may take hours, and the partition may lose records meanwhile.
@@ -173,7 +173,7 @@ export class StrayUpkeep {
   async #leaderHasAll(
     id: PartitionOfTopic,
     epoch: number,
-    { start, end }: { readonly start: number; readonly end: number },
+    { start, end, gap }: { readonly start: number; readonly end: number; readonly gap: number },
   ): Promise<boolean | undefined> {
     const { image, replicas, leaderOffsets } = this.#options;
     const state = this.#stateOf(id);
@@ -184,6 +184,9 @@ export class StrayUpkeep {
     const question = { ...id, leaderEpoch: state.leaderEpoch, epoch };
     const [found] = await findEpochEnds({ image, replicas, peers: leaderOffsets.peers }, [question]);
     if (found === undefined) return undefined;
+    // No replica is ahead of its leader within an epoch. So the last batch has a raised base offset.
+    const isRaised = !hasLoss && found.endOffset < end && found.endOffset >= end - gap;
+    if (found.epoch === epoch && isRaised) return true;
     // A leader without a record from that epoch or before may have begun with an empty log.
     if (found.endOffset <= start) return false;
     if (found.epoch === epoch && found.endOffset >= end) return true;

@@ -1,7 +1,7 @@
 // Finds where the records of a stray directory end, and their last leader epoch. No checkpoint describes such a directory, so its
 // newest files are scanned.
 
-import { batchLastOffset, batchLeaderEpoch } from '../../../common/protocol/record-batch.ts';
+import { batchBaseOffset, batchLastOffset, batchLeaderEpoch } from '../../../common/protocol/record-batch.ts';
 import { unreplayedName } from '../files/partition-folder.ts';
 import type { LogStore } from '../log-store.ts';
 import { isDamagedRange, scanPastDamage, withoutReadErrors } from './damage-scan.ts';
@@ -9,6 +9,8 @@ import { isDamagedRange, scanPastDamage, withoutReadErrors } from './damage-scan
 export interface StrayTail {
   /** The offset after the last intact batch; 0 without one. */
   readonly endOffset: number;
+  /** The offsets that are missing just before that batch. A raised base offset looks like such a gap. */
+  readonly gap: number;
   readonly epoch: number;
   /** That of the intact batch before it. No checksum covers either. */
   readonly epochBefore?: number | undefined;
@@ -16,7 +18,7 @@ export interface StrayTail {
   readonly isCutOff: boolean;
 }
 
-const noTail: StrayTail = { endOffset: 0, epoch: -1, isCutOff: false };
+const noTail: StrayTail = { endOffset: 0, gap: 0, epoch: -1, isCutOff: false };
 
 function joined(earlier: StrayTail, later: StrayTail): StrayTail {
   if (later.endOffset === 0) return { ...earlier, isCutOff: earlier.isCutOff || later.isCutOff };
@@ -45,7 +47,8 @@ async function tailOfFile(
       else {
         const endOffset = batchLastOffset(step.bytes, step.start) + 1;
         const epoch = batchLeaderEpoch(step.bytes, step.start);
-        tail = joined(tail, { endOffset, epoch, isCutOff: false });
+        const gap = batchBaseOffset(step.bytes, step.start) - Math.max(tail.endOffset, firstOffset);
+        tail = joined(tail, { endOffset, gap, epoch, isCutOff: false });
       }
     }
   } finally {

@@ -323,3 +323,14 @@ story('a damaged leader epoch does not end a stray directory whose last batch is
   await cluster.start([3]);
   await assertLeft(cluster, 'first', 'second', 'third');
 });
+
+story('a raised base offset in its last batch does not keep a stray directory', async (actors) => {
+  const { cluster } = actors;
+  await begin(actors, [2, 3]);
+  await copyFolder(cluster)(async () => {
+    const file = cluster.machine(3).disk.open(`${stray}/${segmentName(2)}.log`, 'write');
+    file.writeSync([Uint8Array.of(16)], 6);
+    await file.sync().finally(() => file.close());
+  });
+  await assertLeft(cluster);
+});
