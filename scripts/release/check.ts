@@ -6,6 +6,7 @@
  *   node scripts/release/check.ts FOLDER...   these folders or files, also if they have passed: after a fix that can affect them
  */
 import { spawnSync } from 'node:child_process';
+import { overrides } from '../../test/support/length.ts';
 import { filesOf } from '../tests/suites.ts';
 import { extendedFiles, subjectOf } from './extended-files.ts';
 import { forgetResults, isComplete, readResults, release } from './results.ts';
@@ -20,9 +21,6 @@ function filesToRun(name: string): string[] {
   return extended.filter((path) => subjectOf(path)?.part === name && !isComplete(results[path]));
 }
 
-const overrides = ['CAUDAL_PEER', 'CAUDAL_COMMAND', 'CAUDAL_SEED', 'TEST_DELAY_MS'].filter(
-  (name) => name in process.env,
-);
 if (overrides.length > 0) {
   console.error(`unset ${overrides.join(' and ')}: the check must run this product, with the usual cases`);
   process.exit(2);

@@ -17,6 +17,10 @@ export const scaled = (count: number): number => Math.ceil(count * scale);
 export const seedCount = (count: number): number =>
   process.env['CAUDAL_SEED'] !== undefined && !isLongForm ? 1 : scaled(count);
 
+/** The variables that are set, and give the tests another seed or another program. */
+export const overrides: readonly string[] = ['CAUDAL_SEED', 'CAUDAL_PEER', 'CAUDAL_COMMAND'].filter(
+  (name) => name in process.env,
+);
+
 /** False if a scale or a seed changes the length of the tests, or if another program replaces the product. */
-export const isAsInCi: boolean =
-  !isLongForm && !['CAUDAL_SEED', 'CAUDAL_PEER', 'CAUDAL_COMMAND'].some((name) => name in process.env);
+export const isAsInCi: boolean = !isLongForm && overrides.length === 0;

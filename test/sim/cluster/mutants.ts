@@ -145,8 +145,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a follower still copies from a leader that was replaced',
     file: `${host}/follower/partition-follower.ts`,
-    find: "if (this.#state === 'ended' || !this.canFetch)",
-    replace: 'if (!this.canFetch)',
+    find: "if (this.#state === 'ended') return 'same';",
+    replace: '',
     expects: lacksCommitted,
     words: ['lateResponse'],
   },
