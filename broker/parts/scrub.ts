@@ -24,7 +24,7 @@ export function scrubPart(
   repairs: RepairsPart,
 ): Part {
   const { config } = context;
-  const { store } = context.storage;
+  const { store, damaged } = context.storage;
   const tasks = context.tasks.child('scrubber');
   const scrubber = onDemand({
     importCode: () => import('../log/scrub/scrubber.ts'),
@@ -45,7 +45,9 @@ export function scrubPart(
         .filter(({ log }) => log.quarantined.size > 0)
         .slice(0, namedPartitionsMax)
         .map(({ log }) => log.name),
-      leavingLogs: lastCopies.countWith(Array.from(store.partitions(), ({ log }) => log)),
+      leavingLogs:
+        lastCopies.countWith(Array.from(store.partitions(), ({ log }) => log)) +
+        lastCopies.countUnopened(damaged.pointsWithFolder()),
     });
   return {
     routes: [verifyReplicaRoute(readBack), describeScrubRoute(describe)],

@@ -65,7 +65,7 @@ repairStory('a partition from a backup has the only loss', both, async (fixture)
   await fixture.cluster.stop(1);
   assert.match(
     await repairAndStart(fixture, fromBackup),
-    /Lost.*: offsets 2 to 3\n.*caudal kept list.*\nWithout --from/,
+    /Lost.*: offsets 2 to 3\n.*caudal kept list.*\n.*Spark or Flink.*\nWithout --from/,
   );
   await fixture.assertContinuesAfter('a', 'b');
   await fixture.cluster.stop(1);

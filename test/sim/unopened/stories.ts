@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { unreplayedName } from '../../../broker/log/files/partition-folder.ts';
 import { segmentName } from '../../../broker/log/segment/segment.ts';
 import { offset } from '../../../common/base/brand.ts';
+import { describeScrubApi } from '../../../common/protocol/generated/describe-scrub.ts';
 import { batchBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
 import { type Actors, twoInSync } from '../scenario/scenario.ts';
@@ -401,6 +402,24 @@ export async function partitionHasMovedAway(actors: Actors): Promise<void> {
   await cluster.create(orders, [3]);
   await cluster.until(() => cluster.replica(3)?.leader !== undefined);
   assert.deepEqual(await client.read(3), [], 'a new topic has the records of a deleted one');
+}
+
+export async function oldCopyCannotBeOpened(actors: Actors): Promise<void> {
+  const { cluster, client, admin } = actors;
+  await cluster.create(orders, [2, 3]);
+  await writeValues(actors, 2);
+  cluster.kill(3);
+  await damage(cluster, 3, 2);
+  await admin.move([2]);
+  cluster.kill(2);
+  await cluster.start([3]);
+  const leavingLogs = async (): Promise<number> =>
+    (await client.at(3).request(describeScrubApi, 0, {})).leavingLogs;
+  assert.deepEqual([cluster.broker(3).storage.damaged.size, await leavingLogs()], [1, 1]);
+  await cluster.start([2]);
+  await untilOpen(cluster);
+  await cluster.world.sleep(5_000);
+  assert.equal(await leavingLogs(), 0);
 }
 
 export async function settingChangesDuringRepair(actors: Actors): Promise<void> {

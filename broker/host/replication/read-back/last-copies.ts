@@ -61,6 +61,15 @@ export class LastCopies {
     return new Set([...hosted.filter(willWait), ...Array.from(this.#waiting, ({ log }) => log)]).size;
   }
 
+  /** Of the logs that a start could not open, those that will wait after their repair. */
+  countUnopened(unopened: readonly Pick<PartitionLog, 'topicId' | 'partition'>[]): number {
+    const { brokerId, image } = this.#options;
+    return unopened.filter(({ topicId, partition }) => {
+      const state = storedTopic(image().topics, topicId)?.partitions[partition];
+      return state !== undefined && !state.replicas.includes(brokerId) && state.isr.length < 2;
+    }).length;
+  }
+
   /** Returns undefined if the log can be deleted at once. The promise stays pending when the broker stops. */
   untilReplaced(log: PartitionLog): Promise<Verdict> | undefined {
     if (this.#needOf(log) === 'delete') return undefined;
