@@ -4,49 +4,12 @@ import { unreplayedName } from '../../../broker/log/files/partition-folder.ts';
 import { segmentName } from '../../../broker/log/segment/segment.ts';
 import { offset } from '../../../common/base/brand.ts';
 import { describeScrubApi } from '../../../common/protocol/generated/describe-scrub.ts';
-import { batchBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 import { simProducer } from '../transactions/sim-producer.ts';
 import { type Actors, twoInSync } from '../scenario/scenario.ts';
 import { orders, type ScriptedCluster } from '../scenario/scripted-cluster.ts';
+import { damage, flipAt, folder, harms, lowerEpoch, zerosFrom, type Harm } from './damage.ts';
 
-const folder = `/data/${orders}-0`;
 const values = ['v0', 'v1', 'v2', 'v3', 'v4', 'v5'];
-
-type Harm = (batch: Uint8Array) => void;
-const flipAt =
-  (position: number): Harm =>
-  (batch) =>
-    void (batch[position < 0 ? batch.length + position : position]! ^= 0x10);
-const lowerEpoch: Harm = (batch) => void batch.fill(0, 12, 16);
-const zerosFrom =
-  (position: number): Harm =>
-  (batch) =>
-    void batch.fill(0, position);
-const harms: readonly Harm[] = [flipAt(-2), flipAt(6), flipAt(11), flipAt(18), zerosFrom(0)];
-
-/** Damages the batch with the offset `held` on the device of a broker that is down. The result undoes that. */
-async function damage(
-  cluster: ScriptedCluster,
-  id: number,
-  held: number,
-  harm = harms[0]!,
-): Promise<() => Promise<void>> {
-  const path = `${folder}/${segmentName(0)}.log`;
-  const bytes = cluster.machine(id).disk.readFile(path).slice();
-  let at = 0;
-  while (batchLastOffset(bytes, at) < held) at += batchBytes(bytes, at);
-  const write = async (batch: Uint8Array): Promise<void> => {
-    const file = cluster.machine(id).disk.open(path, 'write');
-    file.writeSync([batch], at);
-    await file.sync();
-    file.close();
-  };
-  const intact = bytes.subarray(at, at + batchBytes(bytes, at));
-  const harmed = intact.slice();
-  harm(harmed);
-  await write(harmed);
-  return () => write(intact);
-}
 
 const checkpoints = (cluster: ScriptedCluster): Promise<unknown> =>
   Promise.all(Array.from(cluster.brokers.values(), ({ storage }) => storage.checkpointer.run()));
