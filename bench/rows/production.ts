@@ -61,6 +61,6 @@ const how =
 
 export const productionRows: readonly Experiment[] = [
   production('productionSynced', 'both sync', regimes.bothSync, how),
-  production('productionUnsynced', 'neither syncs', regimes.neitherSyncs, 'as above'),
-  production('production', 'defaults', regimes.defaults, 'as above'),
+  production('productionUnsynced', 'neither syncs', regimes.neitherSyncs, 'as row 44 when both sync'),
+  production('production', 'defaults', regimes.defaults, 'as row 44 when both sync'),
 ];

@@ -65,7 +65,7 @@ const unsynced = replicatedExperiment({
   row: 8,
   key: 'replicatedUnsynced',
   name: 'three replicas, batches of 16 KB, neither syncs',
-  how: 'as above',
+  how: 'as row 8 with default settings',
   regime: regimes.neitherSyncs,
   load: batchOf16Kilobytes,
 });
@@ -74,7 +74,7 @@ const largeSynced = replicatedExperiment({
   row: 9,
   key: 'replicatedLargeSynced',
   name: 'three replicas, batches of 256 KB, both sync',
-  how: 'as above',
+  how: 'as row 9 with default settings',
   regime: regimes.bothSync,
   load: batchOf256Kilobytes,
 });
@@ -83,7 +83,7 @@ const largeUnsynced = replicatedExperiment({
   row: 9,
   key: 'replicatedLargeUnsynced',
   name: 'three replicas, batches of 256 KB, neither syncs',
-  how: 'as above',
+  how: 'as row 9 with default settings',
   regime: regimes.neitherSyncs,
   load: batchOf256Kilobytes,
 });

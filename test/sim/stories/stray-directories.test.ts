@@ -300,17 +300,19 @@ story(
   },
 );
 
-/** Raises the leader epoch of the last batch in the stray directory, which has a segment of its own. */
-async function raiseLastEpoch(cluster: ScriptedCluster): Promise<void> {
+const headerByteOf = { baseOffset: 6, leaderEpoch: 14 };
+
+/** Raises a field of the last batch in the stray directory, which has a segment of its own. */
+async function raiseLast(cluster: ScriptedCluster, field: keyof typeof headerByteOf): Promise<void> {
   const file = cluster.machine(3).disk.open(`${stray}/${segmentName(2)}.log`, 'write');
-  file.writeSync([Uint8Array.of(16)], 14);
+  file.writeSync([Uint8Array.of(16)], headerByteOf[field]);
   await file.sync().finally(() => file.close());
 }
 
 story('a damaged leader epoch in its last batch does not keep a stray directory', async (actors) => {
   const { cluster } = actors;
   await begin(actors, [2, 3]);
-  await copyFolder(cluster)(() => raiseLastEpoch(cluster));
+  await copyFolder(cluster)(() => raiseLast(cluster, 'leaderEpoch'));
   await assertLeft(cluster);
 });
 
@@ -319,7 +321,7 @@ story('a damaged leader epoch does not end a stray directory whose last batch is
   await loseThird(actors);
   await write(actors, 'fourth');
   await cluster.stop(3);
-  await raiseLastEpoch(cluster);
+  await raiseLast(cluster, 'leaderEpoch');
   await cluster.start([3]);
   await assertLeft(cluster, 'first', 'second', 'third');
 });
@@ -327,10 +329,6 @@ story('a damaged leader epoch does not end a stray directory whose last batch is
 story('a raised base offset in its last batch does not keep a stray directory', async (actors) => {
   const { cluster } = actors;
   await begin(actors, [2, 3]);
-  await copyFolder(cluster)(async () => {
-    const file = cluster.machine(3).disk.open(`${stray}/${segmentName(2)}.log`, 'write');
-    file.writeSync([Uint8Array.of(16)], 6);
-    await file.sync().finally(() => file.close());
-  });
+  await copyFolder(cluster)(() => raiseLast(cluster, 'baseOffset'));
   await assertLeft(cluster);
 });
