@@ -19,7 +19,7 @@ const readerWaitMsMax = 1_000;
 
 export function repairsPart(
   context: BrokerContext,
-  { replicas }: PartitionsPart,
+  { replicas, lastCopies }: PartitionsPart,
   housekeeping: Housekeeping,
 ): RepairsPart {
   const { brokerId, metadata, cluster, config, ports, storage } = context;
@@ -37,7 +37,8 @@ export function repairsPart(
   });
   const unopened = onDemand({
     importCode: () => import('../host/replication/repair/unopened-repairs.ts'),
-    create: ({ healUnopened }) => healUnopened({ brokerId, replicas, calls, tasks, metadata, logs: storage }),
+    create: ({ healUnopened }) =>
+      healUnopened({ brokerId, replicas, calls, tasks, metadata, lastCopies, logs: storage }),
     stop: () => {},
   });
   const waits = new WeakMap<object, Promise<unknown>>();

@@ -45,9 +45,10 @@ export function scrubPart(
         .filter(({ log }) => log.quarantined.size > 0)
         .slice(0, namedPartitionsMax)
         .map(({ log }) => log.name),
-      leavingLogs:
-        lastCopies.countWith(Array.from(store.partitions(), ({ log }) => log)) +
-        lastCopies.countUnopened(damaged.pointsWithFolder()),
+      leavingLogs: lastCopies.countWith(
+        Array.from(store.partitions(), ({ log }) => log),
+        damaged.pointsWithFolder(),
+      ),
     });
   return {
     routes: [verifyReplicaRoute(readBack), describeScrubRoute(describe)],

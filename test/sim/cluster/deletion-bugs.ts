@@ -24,8 +24,8 @@ export const deletionBugs: readonly PlantedBug[] = [
   {
     name: 'a busy follower misses the start of its leader',
     file: 'broker/host/replication/follower/partition-follower.ts',
-    find: 'response.logStartOffset > this.#reportedStart',
-    replace: 'false',
+    find: "if (this.#state === 'ended') return 'same';",
+    replace: "if (!this.canFetch) return 'same';",
     expects: /the follower learns the start of its leader/,
     words: ['followerDeletesFirst'],
   },

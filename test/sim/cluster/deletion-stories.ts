@@ -75,6 +75,25 @@ export async function followerDeletesFirst(actors: Actors): Promise<void> {
   assert.equal(start, 3, 'the follower learns the start of its leader');
 }
 
+/** The response with the last high watermark arrives while the retention of the follower waits for its disk. */
+export async function retentionMeetsResponse(actors: Actors): Promise<void> {
+  const { cluster, client } = actors;
+  await fill(actors, [1, 2, 3]);
+  const { stored, follower } = cluster.replica(3);
+  follower!.hasConsumers = true;
+  await cluster.world.sleep(2_000);
+  cluster.machine(2).diskSlowness = 100;
+  const written = client.write(1, 'e');
+  await cluster.until(() => cluster.replica(1).leader!.isr.follower(3)!.replicatedOffset === 5);
+  cluster.machine(3).diskSlowness = 1_000;
+  await cluster.broker(3).storage.store.deleteRecordsBefore(stored, toOffset(1), 'retention');
+  await written;
+  for (const id of [2, 3]) cluster.machine(id).diskSlowness = 1;
+  await cluster.world.sleep(2_000);
+  assert.deepEqual(await client.read(3, { fetchOffset: 4 }), ['e'], 'the follower learns the high watermark');
+  await deleteBefore(actors, 1, 1);
+}
+
 export async function shrinkDuringDeletion(actors: Actors): Promise<void> {
   const { cluster } = actors;
   await fill(actors, [2, 3], twoInSync);

@@ -35,6 +35,7 @@ scenario('records that a repair has brought back are compacted again', stories.s
 scenario('a segment is written anew only if the disk has room', stories.diskHasNoRoomForRewrite);
 scenario('a log that heals after its partition has moved is dropped', stories.partitionHasMovedAway);
 scenario('a drain waits for an old copy that cannot be opened yet', stories.oldCopyCannotBeOpened);
+scenario('a drain does not wait for a repair of records that are deleted', stories.oldCopyHasNoSource);
 scenario('a log gets the settings that have changed during its repair', stories.settingChangesDuringRepair);
 scenario('damage in deleted records needs no copy', stories.damagedRecordsAreDeleted);
 scenario('damage that a late opening finds is repaired too', stories.openingFindsMoreDamage);

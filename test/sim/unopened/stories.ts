@@ -385,6 +385,24 @@ export async function oldCopyCannotBeOpened(actors: Actors): Promise<void> {
   assert.equal(await leavingLogs(), 0);
 }
 
+export async function oldCopyHasNoSource(actors: Actors): Promise<void> {
+  const { cluster, client, admin } = actors;
+  await cluster.create(orders, [2, 3], { 'file.delete.delay.ms': '0' });
+  await writeValues(actors, 2);
+  cluster.kill(3);
+  await damage(cluster, 3, 2);
+  await admin.move([2]);
+  cluster.log(2).roll();
+  await client.write(2, 'later');
+  await client.at(2).deleteRecords(orders, values.length);
+  await checkpoints(cluster);
+  await cluster.until(() => cluster.log(2).segments[0]!.baseOffset === values.length);
+  await cluster.start([3]);
+  await untilOpen(cluster);
+  assert.ok(!cluster.warnings.includes('3: damaged records are repaired'));
+  assert.equal((await client.at(3).request(describeScrubApi, 0, {})).leavingLogs, 0);
+}
+
 export async function settingChangesDuringRepair(actors: Actors): Promise<void> {
   const { cluster, admin } = actors;
   await leaveOneInSync(actors);

@@ -164,9 +164,15 @@ export class PartitionFollower implements ReadablePartition {
 
   /** False while the log gets shorter, and while it has records that are not on the disk. A disk that is offline stays so until a restart. */
   get canFetch(): boolean {
+    return this.#takesResponses && (this.isFlushed || this.mode.current === 'copy');
+  }
+
+  /** Retention may move the log start between a request and its response. That only delays the next request. */
+  get #takesResponses(): boolean {
     const { isRewriting, offline } = this.#replica;
-    const { mode } = this;
-    return !isRewriting && !offline && !mode.awaitsCheckpoint && (this.isFlushed || mode.current === 'copy');
+    const { mode, stored } = this;
+    if (isRewriting || offline || mode.awaitsCheckpoint) return false;
+    return stored.acknowledgeableOffset >= stored.log.logEndOffset || mode.current === 'copy';
   }
 
   /** True if everything in the log and its start offset are on the disk, or the disk has failed. */
@@ -221,11 +227,9 @@ export class PartitionFollower implements ReadablePartition {
       response.divergingEpoch.endOffset < 0
     )
       this.uploaded = uploadedIn(response.unknownTags);
-    if (this.mode.awaitsCheckpoint) return 'failed';
     if (this.#state === 'ended') return 'same';
-    // A session tells the start of the leader only once, unless the partition leaves it for a pause.
-    if (!this.canFetch) return response.logStartOffset > this.#reportedStart ? 'failed' : 'same';
-    if (this.#state === 'converting') return 'failed';
+    // A session tells the start and the high watermark of the leader only once, unless the partition leaves it for a pause.
+    if (!this.#takesResponses || this.#state === 'converting') return 'failed';
     // The disk has rejected records since the request. The missing offsets would look like a gap that compaction has left.
     if (fetchOffset > this.#fetchOffset) return 'failed';
     const comparison = this.#removals.compare(response);

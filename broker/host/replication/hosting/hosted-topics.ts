@@ -130,7 +130,8 @@ export class HostedTopics {
 
   apply(delta: MetadataDelta): void {
     for (const [id, topic] of delta.topics.deleted) {
-      const replicas = this.#byId.get(id)?.replicas ?? [];
+      const hosted = this.#byId.get(id);
+      const replicas = hosted?.replicas.map((_, index) => this.#replicaToDrop(hosted, index)) ?? [];
       this.#byId.delete(id);
       if (this.#byName.get(topic.name)?.id === id) this.#byName.delete(topic.name);
       this.#leaving.dropTopic(id, replicas, delta.isFromSnapshot && !isDeleted(topic));
@@ -173,10 +174,11 @@ export class HostedTopics {
       const topic = hiddenId === undefined ? this.#byName.get(name) : this.#byId.get(hiddenId);
       if (topic?.name !== name) continue;
       topic.config = this.#options.topicConfig(name);
-      for (const replica of topic.replicas) {
-        if (replica === undefined) continue;
-        this.#options.store.configure(replica.stored, topic.config);
-        replica.onProgress();
+      // A log without a replica may become one again.
+      for (const [index, replica] of topic.replicas.entries()) {
+        const stored = this.#options.store.byTopicId(topic.id, index);
+        if (stored !== undefined) this.#options.store.configure(stored, topic.config);
+        replica?.onProgress();
       }
     }
   }
@@ -192,10 +194,19 @@ export class HostedTopics {
     hosted.image = topic;
     // The topic has lost partitions.
     while (hosted.replicas.length > topic.partitions.length) {
-      const replica = hosted.replicas.pop();
+      const replica = this.#replicaToDrop(hosted, hosted.replicas.length - 1);
+      hosted.replicas.pop();
       if (replica !== undefined) this.#leave(hosted, hosted.replicas.length, replica);
     }
     for (const index of changed ?? topic.partitions.keys()) this.#applyPartition(hosted, index);
+  }
+
+  /** A log that is newer than the metadata has no replica (`#dropIfLeftOver`). It ends with its partition too. */
+  #replicaToDrop(topic: HostedTopic, index: number): Replica | undefined {
+    const stored = this.#leaving.has(topic.id, index)
+      ? undefined
+      : this.#options.store.byTopicId(topic.id, index);
+    return topic.replicas[index] ?? (stored && new Replica(stored));
   }
 
   #applyPartition(topic: HostedTopic, index: number): void {
@@ -258,8 +269,6 @@ export class HostedTopics {
       mayBeLast ? 'unchecked-replica' : leavingLogReason(replica, topic.image, rules());
     this.#leaving.dropReplica(replica, reasonNow, () => {
       if (store.byTopicId(topic.id, index) === replica.stored) {
-        // A waiting log gets no changes of the settings.
-        store.configure(replica.stored, topic.config);
         topic.replicas[index] = this.#newReplica(topic, index);
         this.#applyPartition(topic, index);
         this.#onLateLeader(topic, index);

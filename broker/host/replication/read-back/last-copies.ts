@@ -9,6 +9,7 @@ import type { Loop, Tasks } from '../../../../common/flow/tasks.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
+import type { PartitionImage } from '../../../core/metadata/partition-image.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { BrokerCalls } from '../../broker-calls.ts';
@@ -27,8 +28,11 @@ export interface LastCopiesOptions {
 /** `reuse`: the partition has returned, and no other replica is in sync. So an election must be able to choose this log. */
 type Verdict = 'delete' | 'reuse';
 
+type CopyOf = Pick<PartitionLog, 'topicId' | 'partition'>;
+type OldCopy = CopyOf & Record<'localStartOffset' | 'logEndOffset', number> & { readonly closed: boolean };
+
 interface WaitingLog {
-  readonly log: PartitionLog;
+  readonly log: OldCopy;
   readonly end: (verdict: Verdict) => void;
   /** The broker whose replica is intact below `nextOffset`. */
   reader?: BrokerId;
@@ -50,28 +54,34 @@ export class LastCopies {
     this.#loop = options.tasks.repeat(Infinity, () => this.#pass());
   }
 
-  /** The waiting logs, and those of `hosted` that will wait. This broker may learn of the end of a move later than a drain does. */
-  countWith(hosted: readonly PartitionLog[]): number {
-    const { brokerId, image } = this.#options;
-    const willWait = ({ topicId, partition }: PartitionLog): boolean => {
-      const { replicas = [], removingReplicas = [] } =
-        storedTopic(image().topics, topicId)?.partitions[partition] ?? {};
+  /**
+   * The waiting logs, and those that will wait: this broker may learn of the end of a move later than a drain does. `unopened` has the logs
+   * that a start could not open. They wait only after an attempt to repair them.
+   */
+  countWith(hosted: readonly CopyOf[], unopened: readonly CopyOf[]): number {
+    const { brokerId } = this.#options;
+    const willLeave = (copy: CopyOf): boolean => {
+      const { replicas = [], removingReplicas = [] } = this.#stateOf(copy) ?? {};
       return removingReplicas.includes(brokerId) && replicas.length - removingReplicas.length < 2;
     };
-    return new Set([...hosted.filter(willWait), ...Array.from(this.#waiting, ({ log }) => log)]).size;
+    const hasLeft = (copy: CopyOf): boolean => {
+      const state = this.#stateOf(copy);
+      return state !== undefined && !state.replicas.includes(brokerId) && state.isr.length < 2;
+    };
+    const copies = [
+      ...[...hosted, ...unopened].filter(willLeave),
+      ...unopened.filter(hasLeft),
+      ...Array.from(this.#waiting, ({ log }) => log),
+    ];
+    return new Set(copies.map(({ topicId, partition }) => `${topicId}/${partition}`)).size;
   }
 
-  /** Of the logs that a start could not open, those that will wait after their repair. */
-  countUnopened(unopened: readonly Pick<PartitionLog, 'topicId' | 'partition'>[]): number {
-    const { brokerId, image } = this.#options;
-    return unopened.filter(({ topicId, partition }) => {
-      const state = storedTopic(image().topics, topicId)?.partitions[partition];
-      return state !== undefined && !state.replicas.includes(brokerId) && state.isr.length < 2;
-    }).length;
+  #stateOf({ topicId, partition }: CopyOf): PartitionImage | undefined {
+    return storedTopic(this.#options.image().topics, topicId)?.partitions[partition];
   }
 
   /** Returns undefined if the log can be deleted at once. The promise stays pending when the broker stops. */
-  untilReplaced(log: PartitionLog): Promise<Verdict> | undefined {
+  untilReplaced(log: OldCopy): Promise<Verdict> | undefined {
     if (this.#needOf(log) === 'delete') return undefined;
     const { promise, resolve } = Promise.withResolvers<Verdict>();
     this.#waiting.add({ log, end: resolve, nextOffset: 0, advancedAt: this.#options.clock.monotonic() });
@@ -80,9 +90,9 @@ export class LastCopies {
   }
 
   /** Returns the broker that must read its replica back, unless the metadata decides. */
-  #needOf(log: PartitionLog): BrokerId | Verdict | 'wait' {
-    const { brokerId, image, calls } = this.#options;
-    const partition = storedTopic(image().topics, log.topicId)?.partitions[log.partition];
+  #needOf(log: OldCopy): BrokerId | Verdict | 'wait' {
+    const { brokerId, calls } = this.#options;
+    const partition = this.#stateOf(log);
     if (partition === undefined || log.closed || log.localStartOffset >= log.logEndOffset) return 'delete';
     const [other, ...further] = partition.isr.filter((id) => id !== brokerId);
     if (other === undefined) return partition.replicas.includes(brokerId) ? 'reuse' : 'wait';

@@ -77,7 +77,13 @@ export class RangeRepairs {
     const { store } = replicas;
     const { log } = stored;
     const { remote } = log;
-    const sources = repairSources(this.#options, log, remote && [(wanted) => remote.readIntact(wanted)]);
+    const hasCompacted = stored.compactionEnd > log.localStartOffset;
+    const sources = repairSources(
+      this.#options,
+      log,
+      hasCompacted,
+      remote && [(wanted) => remote.readIntact(wanted)],
+    );
     // A reader may wait for the newest report.
     const bySegment = Map.groupBy(log.quarantined.repairable.reverse(), ({ segment }) => segment);
     for (const positions of bySegment.values()) {

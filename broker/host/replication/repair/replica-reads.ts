@@ -133,17 +133,20 @@ function brokerSources(
   return new Map([[brokerId, here], ...others.map((id) => [id, sourceOf(id)] as const)]);
 }
 
-/** The sources for one attempt, in the order in which they are asked. `buckets` has the bucket, if the log has objects there. */
+/**
+ * The sources for one attempt, in the order in which they are asked. `buckets` has the bucket, if the log has objects there.
+ * `hasCompacted`: the log still has segments that compaction may have changed.
+ */
 export function repairSources(
   options: SourceOptions,
   identity: PartitionIdentity,
+  hasCompacted: boolean,
   buckets: readonly BatchSource[] = [],
 ): BatchSource[] {
   const brokers = brokerSources(options, identity);
   const topic = options.replicas.storedTopic(identity.topicId);
   const state = topic?.image.partitions[identity.partition];
-  const wasCompacted = (topic?.replicas[identity.partition]?.stored.compactionEnd ?? 0) > 0;
-  return state !== undefined && (wasCompacted || isCompacted(topic!.config))
+  return state !== undefined && (hasCompacted || isCompacted(topic!.config))
     ? withUnconfirmed(brokers, state.replicas, buckets)
     : [...brokers.values(), ...buckets];
 }
