@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { offset } from '../../../../common/base/brand.ts';
 import { crc32c } from '../../../../common/base/hash/crc32c.ts';
 import { Tasks } from '../../../../common/flow/tasks.ts';
 import { silentLogger } from '../../../../common/port/logger.ts';
@@ -63,6 +64,17 @@ test('a full response adds only a limited number of reads from files', async () 
   const others = Array.from({ length: 4 }, () => targetWith(1, 100, 'file'));
   assert.deepEqual(await recordsBehindBackfill(others, 'follower'), [1, 1, 0, 0]);
 });
+
+for (const reader of ['follower', 'uncommitted', 'committed'] as const)
+  test(`records that are deleted during their read from a file are not sent (${reader})`, async () => {
+    const readPath = new ReadPath({ pool: new LogFixture().pool, crc32c, coldReadsMax: 2 });
+    const options = { reader, minBytes: 1, maxBytes: 128 << 10, maxWaitMs: 0 };
+    const targets = [targetWith(3, 100, 'file'), targetWith(3, 100, 'file')];
+    const reading = new TargetReads(targets, options, { readPath, logger: silentLogger }).readAll();
+    targets[0]!.partition.stored.log.advanceStart(offset(2));
+    const counts = (await reading).map(({ read }) => recordCountOf(read.parts));
+    assert.deepEqual(counts, [0, 3]);
+  });
 
 /** Other reads hold all six slots of the disk. The test sets the time. */
 class TakenSlots {

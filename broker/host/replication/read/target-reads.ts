@@ -209,17 +209,17 @@ export class TargetReads {
     if (read.bytes === 0) return result;
     this.#siblings.hasRecords = true;
     const { log } = partition.stored;
-    const segment = read.end?.segment;
     const isCommitted = this.#options.reader === 'committed';
-    // Retention removed the segment while the read waited, so it has later records. The next fetch tells the reader of the gap.
-    const hasSkipped = fetchOffset < Math.min(log.logStartOffset, segment?.baseOffset ?? 0);
-    if (!hasSkipped && !isCommitted) return result;
+    // The records were deleted while the read waited. It may have later ones, or a leader epoch that the log could no longer check.
+    // The next fetch tells the reader of the gap.
+    const isDeleted = fetchOffset < log.logStartOffset;
+    if (!isDeleted && !isCommitted) return result;
     const withAborted = (aborted: FetchResult['aborted'] | undefined): FetchResult => {
       if (aborted !== undefined && fetchOffset >= log.logStartOffset) return { ...result, aborted };
       releaseAll([result]);
       return resultOf(partition, nothingRead);
     };
-    const aborted = hasSkipped ? undefined : abortedIn(log, read, fetchOffset, offsetAfter(read));
+    const aborted = isDeleted ? undefined : abortedIn(log, read, fetchOffset, offsetAfter(read));
     if (!(aborted instanceof Promise)) return withAborted(aborted);
     return aborted.then(withAborted, (error: unknown) => {
       releaseAll([result]);
