@@ -262,6 +262,8 @@ export class PartitionLog {
   /** A batch is in memory now. */
   onPlaced(epoch: LeaderEpoch, baseOffset: Offset, nextOffset: Offset): void {
     assert(this.#end <= baseOffset && baseOffset < nextOffset, 'a batch has offsets after all earlier ones');
+    // This broker may have led an epoch without records. Its follower can then get further batches of the epoch before.
+    if (this.epochs.pairs.numbers.at(-2) !== epoch) this.epochs.truncateFromEnd(this.#end);
     // The first epoch also covers a gap. Otherwise a returning replica could keep records of an older epoch at the missing offsets.
     this.epochs.assign(epoch, this.epochs.pairs.length === 0 ? this.#end : baseOffset);
     this.#end = nextOffset;

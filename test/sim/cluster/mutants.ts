@@ -95,6 +95,14 @@ export const mutants: readonly PlantedBug[] = [
     words: ['divergedFollower'],
   },
   {
+    name: 'a follower keeps its leader epoch without records',
+    file: 'broker/log/partition-log.ts',
+    find: 'if (this.epochs.pairs.numbers.at(-2) !== epoch) this.epochs.truncateFromEnd(this.#end);',
+    replace: '',
+    expects: lacksCommitted,
+    words: ['olderEpochAfterEmptyOne'],
+  },
+  {
     name: 'the high watermark does not wait for a replica that is only proposed for the ISR',
     file: 'broker/core/partition/isr.ts',
     find: '|| this.#proposed?.includes(id) === true',

@@ -43,6 +43,21 @@ export async function unsureLeader(actors: Actors): Promise<void> {
   assert.equal(await client.latestOffset(3), 1);
 }
 
+/** Broker 3 leads an epoch without records. It then gets a record of the epoch before, which it had lacked. */
+export async function olderEpochAfterEmptyOne({ cluster, client, admin }: Actors): Promise<void> {
+  await cluster.create(orders, [2, 3]);
+  await client.write(2, 'first');
+  cluster.cut(2, 3);
+  await client.write(2, 'second', { acks: 1 });
+  await admin.move([3, 2]);
+  await cluster.until(() => cluster.replica(3).leader !== undefined);
+  await admin.move([2, 3]);
+  await cluster.until(() => cluster.replica(3).leader === undefined);
+  cluster.heal();
+  assert.equal(await client.write(2, 'third'), 2);
+  assert.deepEqual(cluster.log(3).epochs.starts, cluster.log(2).epochs.starts, 'the leader epochs differ');
+}
+
 /** The first fetch of broker 4 is at the high watermark that the new leader knows. Its response is slower than the controller. */
 export async function followerOfUnsureLeader(actors: Actors): Promise<void> {
   const { cluster, admin } = actors;

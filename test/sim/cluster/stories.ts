@@ -27,6 +27,8 @@ export const stories: Readonly<Record<string, Story>> = {
   'a new leader tells no end of its partition until it knows the high watermark': replicas.unsureLeader,
   'a follower joins the ISR of a new leader only with the records of the earlier one':
     replicas.followerOfUnsureLeader,
+  'a leader epoch without records does not move the start of the one before':
+    replicas.olderEpochAfterEmptyOne,
   'the high watermark waits for a follower that is only proposed for the ISR': replicas.unconfirmedMember,
   'the high watermark does not pass a member of the ELR': replicas.eligibleFollower,
   'a late response of a replaced leader is ignored': replicas.lateResponse,
