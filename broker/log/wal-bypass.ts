@@ -9,6 +9,7 @@
 // 5. A truncation and a stop wait for the run.
 // 6. Unsynced bytes count for backpressure.
 // 7. After each fsync, the write-ahead log gets the synced offset and the leader epochs. A recovery reports an invalid batch below it as damage.
+//    The run is acknowledged when that entry is durable. Otherwise a start could take its damage for a torn tail.
 
 import { assert } from '../../common/base/assert.ts';
 import type { Offset } from '../../common/base/brand.ts';
@@ -150,7 +151,6 @@ export class WalBypass {
     if (run.bytes === 0 || this.#logRest(run, end)) this.#end(run);
     else this.#waiting.add(run);
     this.startSyncs();
-    stored.advanceDurable(end);
     wal.commit();
     this.#store.backlog.onDurable();
   }

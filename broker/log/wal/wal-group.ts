@@ -168,6 +168,7 @@ export class WalGroup {
     this.#synced.set(client, run);
     this.#syncedBytes += addedBytes;
     const slot = this.#slotOf(client);
+    this.acks[slot] = Math.max(this.acks[slot] as number, run.end);
     this.pins[slot] = Math.max(this.pins[slot] as number, run.end);
     return true;
   }

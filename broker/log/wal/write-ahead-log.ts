@@ -222,7 +222,10 @@ export class WriteAheadLog {
     this.#control(client, entryKind.truncate, { at: end, onDurable });
   }
 
-  /** Records that the partition's segments are durable below an offset. The entry stays until a checkpoint has reached that offset. */
+  /**
+   * Records that the partition's segments are durable below an offset, which `onDurable` then reports. The entry stays until a checkpoint
+   * has reached that offset.
+   */
   synced(client: WalClient, run: SyncedRun): void {
     if (!this.#accepts(client)) return;
     const used = this.#open.usedBytes;

@@ -89,9 +89,17 @@ export const mutants: readonly PlantedBug[] = [
     name: 'rule 7: the synced offset is not in the write-ahead log',
     file: 'broker/log/wal-bypass.ts',
     find: 'wal.synced(stored.walClient!, { end, epochs });',
-    replace: '',
+    replace: 'stored.advanceDurable(end);',
     expects: /damage is not reported/,
     words: ['flipped byte'],
+  },
+  {
+    name: 'rule 7: a run is acknowledged before its entry is durable',
+    file: 'broker/log/wal-bypass.ts',
+    find: 'wal.commit();',
+    replace: 'wal.commit(); stored.advanceDurable(end);',
+    expects: lost,
+    words: ['torn tail'],
   },
   {
     name: 'rule 7: a recovery truncates a damaged run',

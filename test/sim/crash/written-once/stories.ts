@@ -91,7 +91,6 @@ export const stories: Readonly<Record<string, () => Promise<void>>> = {
   async 'a large batch after a truncation survives'() {
     const follower = await bypassing();
     await follower.truncate(1);
-    loseNextEntry(follower);
     await follower.copy(1, 1, large);
     await assertKept(follower, 2);
   },
@@ -106,7 +105,6 @@ export const stories: Readonly<Record<string, () => Promise<void>>> = {
     release();
     // The log takes no batch until the entry is durable.
     await settle();
-    loseNextEntry(follower);
     await follower.copy(2, 0, large);
     await assertKept(follower, 3);
   },
@@ -157,8 +155,10 @@ export const stories: Readonly<Record<string, () => Promise<void>>> = {
 
   async 'small batches that fill a write group begin a run'() {
     const follower = await bypassing();
-    follower.hold((kind) => kind === 'write-durable');
+    const release = follower.hold((kind) => kind === 'write-durable');
     for (let offset = 2; offset < 7; offset++) await follower.copy(offset, 0, batchOfBytes(5000));
+    assert.ok(storeOf(follower).bypass.syncedBytes > large.length, 'no run has begun');
+    release();
     await assertKept(follower, 7);
   },
 
@@ -285,6 +285,15 @@ export const stories: Readonly<Record<string, () => Promise<void>>> = {
   },
 
   'a flipped byte in a run is damage': async () => assertFound(await bypassing(), flipLastByte),
+
+  async 'a run is not acknowledged while its damage would look like a torn tail'() {
+    const follower = await bypassing();
+    loseNextEntry(follower);
+    await follower.copy(2, 0, large);
+    assert.equal(storeOf(follower).bypass.syncedBytes, 2 * large.length, 'the run is synced');
+    follower.damage = flipLastByte;
+    await assertKept(follower, 2);
+  },
 
   'a lost end of a run is damage': async () =>
     assertFound(await bypassing(), (disk) => disk.open(segmentPath(0), 'write').truncate(small.length)),
