@@ -4,7 +4,7 @@ import type { BrokerId } from '../../../common/base/brand.ts';
 import { noLeader, type PartitionImage } from '../../core/metadata/partition-image.ts';
 
 /**
- * - `irreplaceable`: the replica stays as it is. No other replica can supply the records, or the partition has left this broker.
+ * - `irreplaceable`: the replica is not copied again. No other replica can supply the records, or the partition has left this broker.
  * - `in-isr-or-elr`: other replicas have all committed records, but this one could still be elected. The controller must remove it first.
  * - `replaceable`: the cluster does not need this replica.
  */
