@@ -67,15 +67,16 @@ test('a failed write that would start a segment leaves the log unchanged, and th
   assert.deepEqual(Buffer.concat(read.parts), Buffer.from(batch));
 });
 
-test('rollBackUnwritten restores the offsets and leader epochs, and clears the tail', () => {
+test('a rollback restores the offsets, removes the leader epochs beyond them, and clears the tail', () => {
   const fixture = new LogFixture();
   fixture.append(timedBatch([1]));
   const { log } = fixture;
   log.pending.append(timedBatch([2]), undefined, 3 as LeaderEpoch, undefined);
-  assert.equal(log.logEndOffset, 2);
+  log.pending.append(timedBatch([3]), undefined, 4 as LeaderEpoch, undefined);
+  assert.equal(log.logEndOffset, 3);
   log.onRolledBack();
   log.pending.release();
   assert.deepEqual([log.logEndOffset, log.writtenOffset, log.pending.bytes], [1, 1, 0]);
-  assert.equal(log.epochs.latest()?.epoch, 0);
+  assert.deepEqual(log.epochs.latest(), { epoch: 3, startOffset: 1 });
   assert.equal(log.tail.find(1), -1);
 });

@@ -262,8 +262,8 @@ export class PartitionLog {
   /** A batch is in memory now. */
   onPlaced(epoch: LeaderEpoch, baseOffset: Offset, nextOffset: Offset): void {
     assert(this.#end <= baseOffset && baseOffset < nextOffset, 'a batch has offsets after all earlier ones');
-    // This broker may have led an epoch without records. Its follower can then get further batches of the epoch before.
-    if (this.epochs.pairs.numbers.at(-2) !== epoch) this.epochs.truncateFromEnd(this.#end);
+    // The latest epoch may have no records. A follower can then get further batches of the epoch before.
+    if (this.epochs.pairs.numbers.at(-2) !== epoch) this.endEpochs();
     // The first epoch also covers a gap. Otherwise a returning replica could keep records of an older epoch at the missing offsets.
     this.epochs.assign(epoch, this.epochs.pairs.length === 0 ? this.#end : baseOffset);
     this.#end = nextOffset;
@@ -284,7 +284,9 @@ export class PartitionLog {
     this.snapshots.forget((offset) => offset > this.#written);
     this.tail.clear();
     this.#end = this.#written;
-    this.endEpochs();
+    // The epoch that begins here stays. A leader needs it to tell its followers where their logs diverge.
+    this.epochs.truncateFromEnd((this.#end + 1) as Offset);
+    this.#check();
   }
 
   /** Seals the active segment, within a write or a roll. Throws DiskError. */

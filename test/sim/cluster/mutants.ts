@@ -97,10 +97,18 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a follower keeps its leader epoch without records',
     file: 'broker/log/partition-log.ts',
-    find: 'if (this.epochs.pairs.numbers.at(-2) !== epoch) this.epochs.truncateFromEnd(this.#end);',
+    find: 'if (this.epochs.pairs.numbers.at(-2) !== epoch) this.endEpochs();',
     replace: '',
     expects: lacksCommitted,
     words: ['olderEpochAfterEmptyOne'],
+  },
+  {
+    name: 'a leader forgets its epoch when its first write fails',
+    file: 'broker/log/partition-log.ts',
+    find: 'this.epochs.truncateFromEnd((this.#end + 1) as Offset);',
+    replace: 'this.endEpochs();',
+    expects: /a follower keeps a record that its leader lacks/,
+    words: ['refusedFirstWrite'],
   },
   {
     name: 'the high watermark does not wait for a replica that is only proposed for the ISR',

@@ -58,6 +58,25 @@ export async function olderEpochAfterEmptyOne({ cluster, client, admin }: Actors
   assert.deepEqual(cluster.log(3).epochs.starts, cluster.log(2).epochs.starts, 'the leader epochs differ');
 }
 
+/** The log of broker 3 is empty, and its first write as the leader fails. Broker 2 still has a record that was never committed. */
+export async function refusedFirstWrite({ cluster, client, admin }: Actors): Promise<void> {
+  await cluster.create(orders, [2, 3]);
+  await cluster.until(() => cluster.replica(2).leader !== undefined);
+  cluster.cut(2, 3);
+  assert.equal(await client.write(2, 'lost', { acks: 1 }), 0);
+  await admin.move([3, 2]);
+  // Otherwise the full disk would move the leadership back.
+  cluster.cut(3, 2);
+  await cluster.until(() => cluster.partition().isr.length === 1);
+  const { disk } = cluster.machine(3);
+  disk.capacityBytes = disk.usedBytes;
+  assert.equal(await client.write(3, 'refused', { acks: 1 }), 'KAFKA_STORAGE_ERROR');
+  disk.capacityBytes = Infinity;
+  cluster.heal();
+  await cluster.world.sleep(2_000);
+  assert.equal(cluster.log(2).logEndOffset, 0, 'a follower keeps a record that its leader lacks');
+}
+
 /** The first fetch of broker 4 is at the high watermark that the new leader knows. Its response is slower than the controller. */
 export async function followerOfUnsureLeader(actors: Actors): Promise<void> {
   const { cluster, admin } = actors;

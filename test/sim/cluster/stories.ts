@@ -29,6 +29,7 @@ export const stories: Readonly<Record<string, Story>> = {
     replicas.followerOfUnsureLeader,
   'a leader epoch without records does not move the start of the one before':
     replicas.olderEpochAfterEmptyOne,
+  'a leader with an empty log keeps its epoch when its first write fails': replicas.refusedFirstWrite,
   'the high watermark waits for a follower that is only proposed for the ISR': replicas.unconfirmedMember,
   'the high watermark does not pass a member of the ELR': replicas.eligibleFollower,
   'a late response of a replaced leader is ignored': replicas.lateResponse,
