@@ -15,7 +15,7 @@ const outcomes = {
   'delete-records': 'destroy',
   /** A request has deleted the topic, and it can no longer be undeleted. */
   'topic-deleted': 'destroy',
-  /** A follower takes over the log start offset of its leader, which has removed the records for one of the reasons above. */
+  /** A replica takes over the log start offset of its leader, or of the source of a repair. That one has removed the records for one of the reasons above. */
   'leader-start': 'destroy',
   /** The leader lacks the records, and no election with loss came after them. So they were never committed. */
   uncommitted: 'destroy',

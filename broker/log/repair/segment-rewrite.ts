@@ -27,6 +27,8 @@ export interface SegmentRewrite extends SegmentRepair {
   readonly pacer: Pacer;
   /** Runs a checkpoint of everything written so far. */
   readonly checkpoint: () => Promise<void>;
+  /** A source has deleted the records below this offset. Moves the log start offset there, if that is safe now. */
+  readonly followStart: (offset: Offset) => Promise<void>;
 }
 
 /** An index has 31 bits for a position. */
@@ -35,33 +37,40 @@ const segmentBytesMax = 2 ** 31 - 1;
 /**
  * Calls `put` for the batches of a range. Each source gives what it has, and deleted records need none. Resolves to the highest
  * `compactionEnd` of these sources, or to undefined if an offset is missing.
+ *
+ * Deleted records may be missing only below the start of this log. Otherwise a consumer would skip them, and get no error.
  */
 async function fill(
-  { stored, segment, sources }: SegmentRepair,
+  { stored, segment, sources, followStart }: SegmentRewrite,
   { start, end }: DamagedRange,
   put: (batch: Uint8Array) => Promise<void> | void,
 ): Promise<number | undefined> {
   const { log } = stored;
   const requireSame = watchSegment(log, segment);
   let compactionEnd = 0;
+  // The log start offset may lie within a batch. So the room begins after the last batch, also if deleted offsets were skipped.
+  const room = { startOffset: start.offset, endOffset: end.offset };
   for (let offset = start.offset; offset < end.offset;) {
-    const room = { startOffset: offset, endOffset: end.offset };
-    let deletedEnd: number = log.localStartOffset;
+    const wanted = { ...room, startOffset: offset, dropsAborted: offset < stored.compactionEnd };
     for (const source of sources) {
-      const answer = await source({ ...room, dropsAborted: offset < stored.compactionEnd });
+      const answer = await source(wanted);
       requireSame();
       if (answer === undefined || answer.compactionEnd === unknownCompaction) continue;
-      deletedEnd = Math.max(deletedEnd, answer.logStartOffset);
+      const deletedEnd = Math.min(answer.logStartOffset, end.offset) as Offset;
+      const lacksDeletion = (): boolean => deletedEnd > Math.max(offset, log.localStartOffset);
+      if (lacksDeletion()) await followStart(deletedEnd);
+      requireSame();
       const { batches, endOffset } = acceptedPart(log, answer, room);
-      if (endOffset === offset) continue;
+      if (endOffset <= offset || lacksDeletion()) continue;
       for (const batch of batches) await put(batch);
       if (offset < answer.compactionEnd) compactionEnd = Math.max(compactionEnd, answer.compactionEnd);
       offset = endOffset;
+      room.startOffset = endOffset;
       break;
     }
-    if (offset > room.startOffset) continue;
-    if (deletedEnd <= offset) return undefined;
-    offset = deletedEnd;
+    if (offset > wanted.startOffset) continue;
+    if (log.localStartOffset <= offset) return undefined;
+    offset = log.localStartOffset;
   }
   return compactionEnd;
 }

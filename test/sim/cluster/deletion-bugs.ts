@@ -22,6 +22,14 @@ export const deletionBugs: readonly PlantedBug[] = [
     words: ['followerDeletesFirst'],
   },
   {
+    name: 'a repair drops a deleted batch, and the log start stays',
+    file: 'broker/log/repair/segment-rewrite.ts',
+    find: 'if (lacksDeletion()) await followStart(deletedEnd);',
+    replace: 'if (lacksDeletion()) { offset = deletedEnd; break; }',
+    expects: /a consumer skips a record without an error/,
+    words: ['damageThatFollowerDeleted'],
+  },
+  {
     name: 'a busy follower misses the start of its leader',
     file: 'broker/host/replication/follower/partition-follower.ts',
     find: "if (this.#state === 'ended') return 'same';",

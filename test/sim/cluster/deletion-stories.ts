@@ -1,8 +1,10 @@
 /** A confirmed DeleteRecords is final through each clean election. */
 import assert from 'node:assert/strict';
+import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
 import { offset as toOffset } from '../../../common/base/brand.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
+import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import { type Actors, assertPending, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 
@@ -73,6 +75,27 @@ export async function followerDeletesFirst(actors: Actors): Promise<void> {
   cluster.machine(3).diskSlowness = 100;
   const [, start] = await Promise.all([retainFrom(2), deleteBefore(actors, 2, 3)]);
   assert.equal(start, 3, 'the follower learns the start of its leader');
+}
+
+/** Only the follower has deleted the first records, and no replica has an intact copy of the first one. */
+export async function damageThatFollowerDeleted(actors: Actors): Promise<void> {
+  const { cluster, client } = actors;
+  await fill(actors, [2, 3], twoInSync);
+  await cluster.world.sleep(100);
+  await cluster
+    .broker(3)
+    .storage.store.deleteRecordsBefore(cluster.replica(3).stored, toOffset(2), 'retention');
+  for (const id of [3, 2]) {
+    const { logPath } = cluster.log(id).active;
+    const file = cluster.machine(id).disk.open(logPath, 'write');
+    file.writeSync([Buffer.from('rot')], batchHeaderBytes);
+    file.close();
+    cluster.log(id).quarantine(new CorruptLogError(logPath, 0, 'the checksum does not match'));
+  }
+  await cluster.until(() => !cluster.log(2).isDamaged && !cluster.log(3).isDamaged);
+  assert.equal(await client.at(2).logStart(orders), 1, 'a consumer skips a record without an error');
+  assert.deepEqual(await client.read(2, { fetchOffset: 1 }), ['b', 'c', 'd']);
+  assert.equal(await deleteBefore(actors, 2, 2), 2);
 }
 
 /** The response with the last high watermark arrives while the retention of the follower waits for its disk. */

@@ -48,6 +48,8 @@ export const stories: Readonly<Record<string, Story>> = {
   'DeleteRecords and its retries are not confirmed below min.insync.replicas': deletions.deletionBelowMinimum,
   'DeleteRecords is confirmed if a follower has deleted the records by itself':
     deletions.followerDeletesFirst,
+  'a leader moves its start past a damaged batch that its follower has deleted':
+    deletions.damageThatFollowerDeleted,
   'a follower serves the last record, although its retention was busy': deletions.retentionMeetsResponse,
   'a waiting DeleteRecords fails when the ISR becomes too small': deletions.shrinkDuringDeletion,
   'a follower joins the ISR only with a confirmed deletion': deletions.joinAfterDeletion,

@@ -109,6 +109,22 @@ export const mutants: readonly PlantedBug[] = [
     words: ['may be outdated'],
   },
   {
+    name: 'the gap of a deletion is taken above the log start',
+    file: 'broker/log/repair/segment-rewrite.ts',
+    find: 'deletedEnd > Math.max(offset, log.localStartOffset)',
+    replace: 'false',
+    expects: /records are skipped/,
+    words: ['not taken for compaction'],
+  },
+  {
+    name: 'the batch with the log start does not fit after a deleted one',
+    file: 'broker/log/repair/segment-rewrite.ts',
+    find: 'acceptedPart(log, answer, room)',
+    replace: 'acceptedPart(log, answer, wanted)',
+    expects: /the repair has failed/,
+    words: ['contains the log start'],
+  },
+  {
     name: 'the compaction of the source is not noted',
     file: 'broker/log/repair/segment-rewrite.ts',
     find: 'Math.max(copy.compactionEnd, compactionEnd)',

@@ -94,7 +94,10 @@ export async function repairReported(
       typeof other === 'function' ? other : (wanted) => readIntactBatches(other.stored, wanted),
   );
   const checkpoint = (): Promise<void> => opened.checkpointer.run();
-  const rewrite = { store: opened.store, stored, segment, sources, pacer, checkpoint, onRepaired() {} };
+  const { store } = opened;
+  const followStart = (offset: Offset): Promise<void> =>
+    store.deleteRecordsBefore(stored, offset, 'leader-start');
+  const rewrite = { store, stored, segment, sources, pacer, checkpoint, followStart, onRepaired() {} };
   const left: DamagedRange[] = [];
   for (const position of positions) left.push(...(await patchNear(rewrite, position)));
   if (left.length === 0) return 'in place';

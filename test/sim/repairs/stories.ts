@@ -275,15 +275,6 @@ story(
   },
 );
 
-story('deleted records need no source', async () => {
-  const replica = await replicaOf('a=1 b=2 c=3', plain);
-  damage(replica, positionOf(replica, 1) + 16);
-  assert.equal(await repair(replica), 'not repaired', 'a wrong batch is taken');
-  await replica.opened.store.deleteRecordsBefore(replica.stored, 2 as Offset, 'retention');
-  assert.equal(await repair(replica), 'swapped', 'the repair has failed');
-  assert.equal(await contentOf(replica), 'a=1 c=3', 'the log has wrong records');
-});
-
 const table = 'x=0 a=1,b=1 y=0 | a=2 z=0';
 
 story(

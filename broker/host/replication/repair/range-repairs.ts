@@ -2,6 +2,7 @@
 // role meanwhile. A log has one attempt at a time. After a failed one, the next follows after a growing pause.
 
 import { backoffMs } from '../../../../common/base/backoff.ts';
+import type { Offset } from '../../../../common/base/brand.ts';
 import { ConcurrencyLimit } from '../../../../common/flow/concurrency-limit.ts';
 import { SharedRuns } from '../../../../common/flow/shared-runs.ts';
 import type { Tasks } from '../../../../common/flow/tasks.ts';
@@ -20,7 +21,7 @@ import { patchNear } from '../../../log/repair/segment-patch.ts';
 import { rewriteSegment, type SegmentRewrite } from '../../../log/repair/segment-rewrite.ts';
 import { SegmentChanged } from '../../../log/repair/segment-scan.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
-import { readReplica, repairSources, type SourceOptions } from './replica-reads.ts';
+import { mayBeOutdated, readReplica, repairSources, type SourceOptions } from './replica-reads.ts';
 
 export interface RepairStatistics {
   repairedRanges: number;
@@ -129,7 +130,23 @@ export class RangeRepairs {
       statistics.repairedRanges++;
       logger.warn('damaged records are repaired', fields);
     };
-    return { store, stored, segment, sources, pacer, checkpoint, onRepaired };
+    const followStart = (offset: Offset): Promise<void> => this.#followStart(stored, offset);
+    return { store, stored, segment, sources, pacer, checkpoint, onRepaired, followStart };
+  }
+
+  /** Another replica has deleted the records below `offset`, so they were committed. A leader waits until it knows that by itself. */
+  async #followStart(stored: StoredPartition, offset: Offset): Promise<void> {
+    const { replicas } = this.#options;
+    const topic = replicas.storedTopic(stored.log.topicId);
+    const replica = topic?.replicas[stored.log.partition];
+    if (mayBeOutdated(topic, stored)) return;
+    if (replica?.leader !== undefined && offset > replica.highWatermark) return;
+    replica?.advanceHighWatermark(offset);
+    await replicas.store.deleteRecordsBefore(
+      stored,
+      offset,
+      replica?.followedStartReason() ?? 'leader-start',
+    );
   }
 
   #reportFailure({ log }: StoredPartition, { start, end, reason }: DamagedRange): void {

@@ -40,7 +40,7 @@ export interface SourceOptions {
 const apiLevel = 5;
 
 /** True if the log may have removed records before a loss. Its gaps and its start then prove nothing. */
-function mayBeOutdated(topic: HostedTopic | undefined, stored: StoredPartition): boolean {
+export function mayBeOutdated(topic: HostedTopic | undefined, stored: StoredPartition): boolean {
   const { partition } = stored.log;
   const image = topic?.image.partitions[partition];
   const replica = topic?.replicas[partition] ?? { stored, checkedEpoch: -1 };
