@@ -1,6 +1,7 @@
 // Replicas of one small log, the damage of their bytes, and one attempt of a repair.
 
 import { strict as assert } from 'node:assert';
+import type { Offset } from '../../../common/base/brand.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { Pacer } from '../../../broker/log/cleaner/pacer.ts';
 import { abortedBetween } from '../../../broker/log/read/aborted-lookup.ts';

@@ -1,7 +1,6 @@
 // Repairs of one log from another one: damage in each byte, replicas that have compacted differently, other histories, and power cuts.
 
 import { strict as assert } from 'node:assert';
-import type { Offset } from '../../../common/base/brand.ts';
 import { ChunkPool } from '../../../common/base/chunk.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { ReadPath } from '../../../broker/host/replication/read/read-path.ts';
