@@ -140,6 +140,8 @@ export class ReplicaRoles {
     const rules = this.#options.rules();
     const work = rules.workBeforeLeading(replica, topic);
     if (work !== undefined) return shorten(replica, work);
+    // The epoch must not begin after copied batches that the disk may still reject.
+    if (replica.leader === undefined && replica.stored.log.pending.count > 0) store.endOfTurn();
     if (replica.stored.isCopying || replica.stored.acksAfter === 'checkpoint') store.endCopy(replica.stored);
     const isUnclean = beginsUncleanly(replica, image);
     if (isUnclean) this.#warnOfUncleanElection(replica.stored);

@@ -140,6 +140,8 @@ async function compactedAt(damage: Damage, source: BatchSource): Promise<Replace
   for (let startOffset = next, bytes = 0; bytes < replacementBytesMax;) {
     const answer = await source({ startOffset, endOffset: end.offset, dropsAborted });
     if (answer === undefined || answer.compactionEnd === unknownCompaction) return undefined;
+    // A gap below the start of the source may not come from compaction, and consumers of this log would skip it.
+    if (answer.logStartOffset > Math.max(startOffset, damage.kept.logStartOffset)) return undefined;
     const { endOffset, leaderEpoch, compactionEnd } = answer;
     if (endOffset <= startOffset || !answer.batches.every((batch) => isIntact(damage, batch)))
       return undefined;

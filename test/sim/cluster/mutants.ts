@@ -111,6 +111,14 @@ export const mutants: readonly PlantedBug[] = [
     words: ['refusedFirstWrite'],
   },
   {
+    name: 'a leader epoch begins after unwritten batches',
+    file: `${host}/replica-roles.ts`,
+    find: 'replica.stored.log.pending.count > 0',
+    replace: 'false',
+    expects: /a leader has lost the start of its epoch/,
+    words: ['refusedCopyAtElection'],
+  },
+  {
     name: 'the high watermark does not wait for a replica that is only proposed for the ISR',
     file: 'broker/core/partition/isr.ts',
     find: '|| this.#proposed?.includes(id) === true',

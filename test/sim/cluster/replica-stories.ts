@@ -1,9 +1,11 @@
 /** Orders of events in replication that random faults reach only once in many runs. `stories.ts` adds the checks after each event. */
 import assert from 'node:assert/strict';
+import { leaderEpoch } from '../../../common/base/brand.ts';
 import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import type { Broker } from '../../../broker/broker.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
 import { readers } from '../scenario/scenario-client.ts';
 import { type Actors, assertPending, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
@@ -75,6 +77,27 @@ export async function refusedFirstWrite({ cluster, client, admin }: Actors): Pro
   cluster.heal();
   await cluster.world.sleep(2_000);
   assert.equal(cluster.log(2).logEndOffset, 0, 'a follower keeps a record that its leader lacks');
+}
+
+/** A copied batch arrives in the same turn as the election of broker 3, and the disk rejects it. */
+export async function refusedCopyAtElection({ cluster, client, admin }: Actors): Promise<void> {
+  await cluster.create(orders, [2, 3]);
+  await client.write(2, 'first');
+  const { storage, replicas } = cluster.broker(3);
+  const { stored } = cluster.replica(3);
+  const { disk } = cluster.machine(3);
+  const { workBeforeLeading } = replicas.rules;
+  replicas.rules.workBeforeLeading = (...call) => {
+    replicas.rules.workBeforeLeading = workBeforeLeading;
+    disk.capacityBytes = disk.usedBytes;
+    storage.store.append(stored, batchOf([record('copied')]), undefined, leaderEpoch(0));
+    return workBeforeLeading(...call);
+  };
+  await admin.move([3, 2]);
+  await cluster.until(() => cluster.replica(3).leader !== undefined && stored.log.pending.count === 0);
+  const latest = stored.log.epochs.latest();
+  disk.capacityBytes = Infinity;
+  assert.deepEqual(latest, { epoch: 1, startOffset: 1 }, 'a leader has lost the start of its epoch');
 }
 
 /** The first fetch of broker 4 is at the high watermark that the new leader knows. Its response is slower than the controller. */

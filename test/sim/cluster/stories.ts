@@ -30,6 +30,7 @@ export const stories: Readonly<Record<string, Story>> = {
   'a leader epoch without records does not move the start of the one before':
     replicas.olderEpochAfterEmptyOne,
   'a leader with an empty log keeps its epoch when its first write fails': replicas.refusedFirstWrite,
+  'a leader epoch does not begin after a copied batch that the disk rejects': replicas.refusedCopyAtElection,
   'the high watermark waits for a follower that is only proposed for the ISR': replicas.unconfirmedMember,
   'the high watermark does not pass a member of the ELR': replicas.eligibleFollower,
   'a late response of a replaced leader is ignored': replicas.lateResponse,

@@ -134,19 +134,19 @@ export class RangeRepairs {
     return { store, stored, segment, sources, pacer, checkpoint, onRepaired, followStart };
   }
 
-  /** Another replica has deleted the records below `offset`, so they were committed. A leader waits until it knows that by itself. */
+  /** An in-sync replica has deleted the records below `offset`, so they were committed. A leader waits until it knows that by itself. */
   async #followStart(stored: StoredPartition, offset: Offset): Promise<void> {
     const { replicas } = this.#options;
+    const { store } = replicas;
     const topic = replicas.storedTopic(stored.log.topicId);
     const replica = topic?.replicas[stored.log.partition];
-    if (mayBeOutdated(topic, stored)) return;
     if (replica?.leader !== undefined && offset > replica.highWatermark) return;
+    const fields = { log: stored.log.name, logStartOffset: offset };
+    store.context.logger.warn('a repair deletes records that another replica has deleted', fields);
+    // After a loss, this log may have other records at these offsets.
+    if (mayBeOutdated(topic, stored)) return store.deleteRecordsBefore(stored, offset, 'unchecked-replica');
     replica?.advanceHighWatermark(offset);
-    await replicas.store.deleteRecordsBefore(
-      stored,
-      offset,
-      replica?.followedStartReason() ?? 'leader-start',
-    );
+    await store.deleteRecordsBefore(stored, offset, replica?.followedStartReason() ?? 'leader-start');
   }
 
   #reportFailure({ log }: StoredPartition, { start, end, reason }: DamagedRange): void {

@@ -18,6 +18,7 @@ import {
   type BatchSource,
   type IntactBatches,
   unknownCompaction,
+  type WantedOffsets,
   withUnconfirmed,
 } from '../../../log/repair/batch-source.ts';
 import { readClosedFolders } from '../../../log/repair/closed-folders.ts';
@@ -36,6 +37,10 @@ export interface SourceOptions {
   readonly calls: BrokerCalls;
 }
 
+interface RepairedLog extends PartitionIdentity {
+  readonly logStartOffset: number;
+}
+
 /** The level of `caudal.api.version` that has ReadReplica. */
 const apiLevel = 5;
 
@@ -47,6 +52,13 @@ export function mayBeOutdated(topic: HostedTopic | undefined, stored: StoredPart
   return image === undefined || isUnchecked(replica, lossEpochOf(image));
 }
 
+/** For a source whose start proves nothing. Below that start it may have dropped records, so only its unchanged batches count there. */
+const withoutStart = (answer: IntactBatches, { startOffset }: WantedOffsets): IntactBatches => ({
+  ...answer,
+  logStartOffset: 0,
+  compactionEnd: startOffset < answer.logStartOffset ? unknownCompaction : answer.compactionEnd,
+});
+
 /** Undefined if this broker has no log of the partition, or cannot read it now. */
 async function readOpenLog(
   replicas: ReplicaManager,
@@ -57,12 +69,9 @@ async function readOpenLog(
   if (stored === undefined) return undefined;
   try {
     const read = await readIntactBatches(stored, request);
-    const topic = replicas.storedTopic(topicId);
-    // A log that is leaving may have the last copy, so its gaps count. Its start does not.
-    const logStartOffset = topic?.replicas[partition] === undefined ? 0 : read.logStartOffset;
-    if (!mayBeOutdated(topic, stored)) return { ...read, logStartOffset };
+    if (!mayBeOutdated(replicas.storedTopic(topicId), stored)) return read;
     const compactionEnd = request.startOffset < read.compactionEnd ? unknownCompaction : 0;
-    return { ...read, logStartOffset: 0, compactionEnd };
+    return withoutStart({ ...read, compactionEnd }, request);
   } catch (error) {
     if (error instanceof CorruptLogError) stored.log.quarantine(error);
     else if (!(error instanceof DiskError || error instanceof SegmentChanged)) throw error;
@@ -104,8 +113,9 @@ export async function readReplica(
 /** The nearest is first. The page cache of this broker may have what its device has lost. A broker that does not answer is asked only once. */
 function brokerSources(
   { brokerId, replicas, calls }: SourceOptions,
-  { topicId, partition }: PartitionIdentity,
+  log: RepairedLog,
 ): Map<BrokerId, BatchSource> {
+  const { topicId, partition } = log;
   const topic = replicas.storedTopic(topicId);
   const { isr = [], replicas: all = [] } = topic?.image.partitions[partition] ?? {};
   // A broker that the partition has just left may still have its log.
@@ -125,7 +135,10 @@ function brokerSources(
     return async (wanted) => {
       const response = await ask(id, readReplicaApi, readReplicaRequest({ ...wanted, topicId, partition }));
       if (response?.errorCode !== errorCode.NONE) return undefined;
-      return { ...response, batches: response.batches.map(({ bytes }) => new Uint8Array(bytes)) };
+      const answer = { ...response, batches: response.batches.map(({ bytes }) => new Uint8Array(bytes)) };
+      // Another broker may not know yet that an unclean election has replaced its history.
+      const isInSync = replicas.storedTopic(topicId)?.image.partitions[partition]?.isr.includes(id) === true;
+      return isInSync || answer.logStartOffset <= log.logStartOffset ? answer : withoutStart(answer, wanted);
     };
   };
   const here: BatchSource = (wanted) =>
@@ -139,7 +152,7 @@ function brokerSources(
  */
 export function repairSources(
   options: SourceOptions,
-  identity: PartitionIdentity,
+  identity: RepairedLog,
   hasCompacted: boolean,
   buckets: readonly BatchSource[] = [],
 ): BatchSource[] {
