@@ -121,7 +121,7 @@ if (isLongForm) {
   testRows('TLS and lz4', [44], await skipWithout('cc', 'go', 'java'), sides);
   testRows('single brokers', [13, 18]);
   testRows('clusters', [8, 9, 10, 15, 17]);
-  testRows('an aged broker', [19, 20, 21], skipWithoutMemoryLimit);
+  testRows('an aged broker', [19, 20, 21], skipWithoutMemoryLimit || (await skipWithout('kcat')));
   testRows('the operator', [35, 36], skipWithoutMemoryLimit || (await skipWithoutApiServer()));
 }
 
