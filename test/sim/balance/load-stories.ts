@@ -183,6 +183,8 @@ loadStories.set('a broker with half a core ends as busy as the others', () => {
   cluster.add('busy', 48, 2, { bytesPerSecond: () => mb });
   cluster.run(hour);
   assertRelieved(cluster);
+  const speeds = cluster.status!.brokers.map(({ speed }) => speed);
+  assert.deepEqual(speeds, [1, 1, 1, 1], 'a small broker counts as a slow one');
 });
 
 loadStories.set('by count, the status suggests the moves for load, and nothing moves', () => {

@@ -71,7 +71,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'if (image.leader !== noLeader)',
     replace: '',
     expects: /the preferred replica does not lead/,
-    seed: 58,
+    seed: 639,
   },
   {
     name: 'a new broker gets replicas, but no leaders',
@@ -206,7 +206,7 @@ export const mutants: readonly PlantedBug[] = [
     file: `${folder}/broker-tally.ts`,
     find: 'this.report?.capacity ?? 1',
     replace: '1',
-    expects: /a broker stays overloaded/,
+    expects: /a small broker counts as a slow one/,
     words: ['half a core'],
   },
   {
