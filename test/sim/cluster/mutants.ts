@@ -171,7 +171,7 @@ export const mutants: readonly PlantedBug[] = [
     file: `${host}/follower/partition-follower.ts`,
     find: "if (this.#state === 'ended') return 'same';",
     replace: '',
-    expects: lacksCommitted,
+    expects: /a leader copies nothing from the leader before it/,
     words: ['lateResponse'],
   },
   {
