@@ -86,7 +86,7 @@ export async function refusedCopyAtElection({ cluster, client, admin }: Actors):
   const { storage, replicas } = cluster.broker(3);
   const { stored } = cluster.replica(3);
   const { disk } = cluster.machine(3);
-  const { workBeforeLeading } = replicas.rules;
+  const workBeforeLeading = replicas.rules.workBeforeLeading.bind(replicas.rules);
   replicas.rules.workBeforeLeading = (...call) => {
     replicas.rules.workBeforeLeading = workBeforeLeading;
     disk.capacityBytes = disk.usedBytes;
