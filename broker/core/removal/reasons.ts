@@ -38,7 +38,7 @@ const outcomes = {
 
   /** The leader lacks the records after an election with loss. */
   'unclean-election': 'keep',
-  /** A replica gives up its log before it has compared it with a leader, after a loss. The partition may still have some of the records. */
+  /** After a loss, a replica gives up records before it has compared its log with a leader. The partition may still have some of them. */
   'unchecked-replica': 'keep',
   /** A replica continues after the objects in the bucket, and no object has these records. */
   'missing-object': 'keep',

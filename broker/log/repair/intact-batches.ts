@@ -106,6 +106,16 @@ export const isIntact = ({ context }: Pick<PartitionLog, 'context'>, batch: Uint
 export const isFiller = (batch: Uint8Array): boolean =>
   batchRecordsCount(batch, 0) === 0 && batchProducerId(batch, 0) < 0;
 
+/** True if the answer has a record at each offset from `startOffset` to its end. */
+export function hasEachRecord({ batches, endOffset }: IntactBatches, startOffset: number): boolean {
+  let next = startOffset;
+  for (const batch of batches) {
+    if (batchBaseOffset(batch, 0) !== next) return false;
+    next += batchRecordsCount(batch, 0);
+  }
+  return next === endOffset;
+}
+
 /** Returns the first part of an answer that is intact, has the history of `log`, and lies within `room`. */
 export function acceptedPart(
   log: PartitionLog,

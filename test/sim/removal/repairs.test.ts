@@ -1,13 +1,15 @@
 /** A repair takes over the log start offset of its source. After an unclean election, the two logs may have different histories. */
 import assert from 'node:assert/strict';
 import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
+import { answerBytes } from '../../../broker/log/repair/intact-batches.ts';
 import { deleteRecords } from '../../../client/admin/repair/record-deletion.ts';
+import type { Offset } from '../../../common/base/brand.ts';
 import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import { type Actors, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { keptOn } from './kept-values.ts';
 
-async function write({ client }: Actors, leader: number, values: string): Promise<void> {
+async function write({ client }: Actors, leader: number, values: Iterable<string>): Promise<void> {
   for (const value of values) assert.equal(typeof (await client.write(leader, value)), 'number');
 }
 
@@ -85,3 +87,27 @@ scenario(
     assert.match((await keptOn(cluster, 4)).join(), /unchecked-replica: damaged 0\.\.1.*\be\b/);
   },
 );
+
+scenario('a leaving log repairs the new replica, although its start is higher', async (actors) => {
+  const { cluster, client, admin } = actors;
+  await cluster.start([4]);
+  await cluster.create(orders, [4]);
+  // The damaged batches need more than one answer, so no answer fills the damaged bytes exactly.
+  const values = Array.from('abcde', (letter) => letter.repeat(Math.round(0.6 * answerBytes)));
+  await write(actors, 4, values);
+  const leaving = cluster.replica(4).stored;
+  const moving = admin.move([3]);
+  await cluster.until(() => cluster.partition(orders, 1).leader === 3);
+  void cluster.broker(4).storage.store.deleteRecordsBefore(leaving, 2 as Offset, 'delete-records');
+  const log = cluster.log(3);
+  const { logPath, size } = log.active;
+  const position = size / values.length;
+  const file = cluster.machine(3).disk.open(logPath, 'write');
+  file.writeSync([new Uint8Array(size - position)], position);
+  file.close();
+  log.quarantine(new CorruptLogError(logPath, position, 'the checksum does not match'));
+  await moving;
+  await cluster.until(() => !log.isDamaged && leaving.log.closed);
+  const served = (await client.served(3)).map(([, value]) => value);
+  assert.deepEqual(served, values);
+});

@@ -22,7 +22,7 @@ import {
   withUnconfirmed,
 } from '../../../log/repair/batch-source.ts';
 import { readClosedFolders } from '../../../log/repair/closed-folders.ts';
-import { readIntactBatches } from '../../../log/repair/intact-batches.ts';
+import { hasEachRecord, readIntactBatches } from '../../../log/repair/intact-batches.ts';
 import { SegmentChanged } from '../../../log/repair/segment-scan.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
 import type { BrokerCalls } from '../../broker-calls.ts';
@@ -52,12 +52,12 @@ export function mayBeOutdated(topic: HostedTopic | undefined, stored: StoredPart
   return image === undefined || isUnchecked(replica, lossEpochOf(image));
 }
 
-/** For a source whose start proves nothing. Below that start it may have dropped records, so only its unchanged batches count there. */
-const withoutStart = (answer: IntactBatches, { startOffset }: WantedOffsets): IntactBatches => ({
-  ...answer,
-  logStartOffset: 0,
-  compactionEnd: startOffset < answer.logStartOffset ? unknownCompaction : answer.compactionEnd,
-});
+/** For a source whose start proves nothing. Below that start it may have dropped records, so a gap there is no proof of compaction. */
+function withoutStart(answer: IntactBatches, { startOffset }: WantedOffsets): IntactBatches {
+  const mayLackRecords = startOffset < answer.logStartOffset && !hasEachRecord(answer, startOffset);
+  const compactionEnd = mayLackRecords ? unknownCompaction : answer.compactionEnd;
+  return { ...answer, logStartOffset: 0, compactionEnd };
+}
 
 /** Undefined if this broker has no log of the partition, or cannot read it now. */
 async function readOpenLog(
