@@ -1,3 +1,4 @@
+/** Which answers of a source are complete, so that its log start offset does not matter. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { batchOf, record } from '../../../test/support/wire/batch.ts';
