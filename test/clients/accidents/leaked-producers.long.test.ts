@@ -1,4 +1,4 @@
-/** Leaked producers fill their budget under a real limit of memory. In CI, test/sim/budgets fills it, and groups.test.ts has a real limit. */
+/** Leaked producers fill their budget under a real limit of memory. In CI, test/sim/budgets fills it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LimitedCluster, skipWithoutLimits } from '../../support/accidents/accident.ts';

@@ -23,7 +23,7 @@ const leftOut = [
   'event loop',
   // It depends on the text of a lock file. QEMU tells a process another start time of itself than the kernel tells other processes.
   'a copy of a locked folder',
-  // These need too much CPU time there. data-folder.test.ts has the round trip of each codec.
+  // These need too much CPU time there. data-folder.long.test.ts has the round trip of each codec.
   'round trips',
   '100 MiB',
   'mutated and random',

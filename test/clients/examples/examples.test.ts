@@ -1,8 +1,9 @@
-/** Runs the programs in examples/, except those of examples-short.test.ts, and checks that none is forgotten. */
+/** Checks that no program in examples/ is forgotten. The long form runs those that examples-short.test.ts leaves out. */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { isLongForm } from '../../support/length.ts';
 import { root } from '../../support/repository.ts';
 import { commandsOf, examples, testExamples } from './examples.ts';
 
@@ -25,4 +26,4 @@ test('every folder of examples/ is tested, with every command of its README', ()
   }
 });
 
-testExamples(examples.filter(({ isShort }) => isShort === undefined));
+if (isLongForm) testExamples(examples.filter(({ isShort }) => isShort === undefined));

@@ -6,7 +6,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { isLongForm } from '../../support/length.ts';
 import { type Peer, startPeer } from '../../support/peer.ts';
 import { type Postgres, skipWithoutPostgres, startPostgres } from '../../support/programs/postgres.ts';
 import { run } from '../../support/process.ts';
@@ -136,8 +135,8 @@ export function testExamples(chosen: readonly Example[]): void {
         assert.match(output, /^OK: /m);
         assert.match(output, example.shows);
       });
-      // These runs test the checks of an example. CI has them for the short examples.
-      for (const [option, message] of Object.entries(isLongForm || example.isShort ? example.breaks : {}))
+      // These runs test the checks of an example.
+      for (const [option, message] of Object.entries(example.breaks))
         test(`detects that ${option} breaks the guarantee`, { skip }, async () => {
           const { code, output } = await runCommand(`examples/run ${example.name} ${option}`, servers());
           assert.equal(code, 1, output);

@@ -116,7 +116,7 @@ describe('from installation to removal', { skip }, () => {
     });
   });
 
-  describeAutoscale(shared);
+  if (isLongForm) describeAutoscale(shared);
 
   test('the operator had the right for each of its requests', { skip: skipWithoutAudit }, async () => {
     const all = await readAuditLog(shared.environment.cluster!.controlPlane.auditLog);

@@ -1,6 +1,6 @@
 // The chart as plain YAML on a real API server, without nodes: `helm template | kubectl apply` installs and upgrades, and no Job of
 // it uninstalls. The test takes the place of the kubelet: it runs the command of each Job, with the variables that the Job asks for.
-// No operator runs. install.test.ts has the uninstall with an operator, and the rights of the Jobs.
+// No operator runs. install.long.test.ts has the uninstall with an operator, and the rights of the Jobs.
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';

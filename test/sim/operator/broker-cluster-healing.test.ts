@@ -1,5 +1,5 @@
 // A corrected spec reaches each broker that does not serve: one without a pod, one that waits for its quorum, and one that cannot catch
-// up. A broker that serves is not stopped for a pod that cannot run. On Kubernetes in memory; broker-cluster-policies.test.ts has the
+// up. A broker that serves is not stopped for a pod that cannot run. On Kubernetes in memory; broker-cluster-policies.long.test.ts has the
 // real quotas and LimitRanges.
 
 import assert from 'node:assert/strict';

@@ -1,5 +1,5 @@
-// A restore from Garage goes through a rotated key and two kills, and downloads little twice. CI restores 240 MB in one partition.
-// The long form restores 5 GB on three brokers, and needs 11 GB of disk.
+// A restore from Garage goes through a rotated key and two kills, and downloads little twice.
+// It restores 5 GB on three brokers, and needs 11 GB of disk.
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -13,7 +13,6 @@ import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import { caudalCommand, type CaudalPeer } from '../../support/caudal.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { foreignClient } from '../../support/foreign-client.ts';
-import { inCi } from '../../support/length.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun } from '../../support/process.ts';
@@ -23,12 +22,11 @@ import { until } from '../../support/until.ts';
 
 const skip = await skipWithoutGarage();
 const topic = 'ledger';
-const { brokers, partitions, totalBytes } = inCi(
-  { brokers: 1, partitions: 1, totalBytes: 240e6 },
-  { brokers: 3, partitions: 6, totalBytes: 5e9 },
-);
+const brokers = 3;
+const partitions = 6;
+const totalBytes = 5e9;
 const recordBytes = 100_000;
-const slowMs = inCi(1, 10) * patienceMs;
+const slowMs = 10 * patienceMs;
 
 /** By partition and offset, the checksum of each value. */
 type Ledger = number[][];

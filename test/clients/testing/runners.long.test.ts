@@ -13,7 +13,6 @@ import { mustRun, removeFolder } from '../../support/process.ts';
 import { userEnv } from '../../support/package/installed.ts';
 import { root } from '../../support/repository.ts';
 import { skipWithoutConfluent, systemNode, userProject } from './user-project.ts';
-import { isLongForm } from '../../support/length.ts';
 
 const cwd = await userProject();
 after(() => removeFolder(cwd));
@@ -79,9 +78,8 @@ const clients = [
   { client: '@platformatic/kafka', skip: false },
 ];
 
-// In CI, each runner has one client, and each client one runner.
-for (const [at, [runner, { args, passed, more }]] of Object.entries(runners).entries())
-  for (const { client, skip } of isLongForm ? clients : [clients.at(at - 1)!])
+for (const [runner, { args, passed, more }] of Object.entries(runners))
+  for (const { client, skip } of clients)
     test(`${client} reads its record under ${runner}, in ESM and in CommonJS`, { skip }, async () => {
       const titles = passed(await outputOf(systemNode, args, client));
       assert.deepEqual(titles.toSorted(), [`CommonJS ${client}`, `ESM ${client}`, ...more]);
