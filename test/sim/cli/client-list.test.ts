@@ -19,6 +19,7 @@ import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
 import { produceApi, type ProduceRequest } from '../../../common/protocol/generated/produce.ts';
+import { verifyReplicaApi, verifyReplicaRequest } from '../../../common/protocol/generated/verify-replica.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { produceOf } from '../../support/wire/requests.ts';
 import { rule } from '../../support/access-rules.ts';
@@ -149,6 +150,17 @@ test('leaves out the traffic between brokers, and lists a client that has the id
       ['10.0.0.9', 'broker-2-fetcher-0'],
     );
     assert.deepEqual([clients[1]!.requests, clients[1]!.reads], [1, []]);
+  }));
+
+test('a read-back of another broker adds no client, but a verification by a person does', () =>
+  onCluster(async (three, admin) => {
+    const topicId = three.broker(1).metadata.image().topics.visibleByName.get('orders')!.id;
+    const { leaderEpoch } = three.partition('orders');
+    const request = verifyReplicaRequest({ topicId, partition: 0, endOffset: 1 });
+    await (await connect(three, 'broker-2-read-back')).request(verifyReplicaApi, { ...request, leaderEpoch });
+    await (await connect(three, 'person')).request(verifyReplicaApi, request);
+    const { clients } = await describeClients(admin);
+    assert.deepEqual(clients.map(({ clientId }) => clientId).sort(), ['10.0.0.9', 'person']);
   }));
 
 test('gives the rates of a steady producer, the errors of acks=0, and the time of throttling', () =>

@@ -11,7 +11,8 @@ import { type AnyRoute, route } from '../../route.ts';
 export const verifyReplicaRoute = (readBack: OnDemand<ReadBack>): AnyRoute =>
   route(verifyReplicaApi, {
     guard: (guards) => guards.verifyReplica,
-    quota: { kind: 'request' },
+    // Only a broker names a leader epoch. `caudal topic verify` does not.
+    quota: { kind: 'request', isFromBroker: ({ leaderEpoch }) => leaderEpoch >= 0 },
     cost: { kind: 'plain' },
     handle: async (request) => (await readBack.load()).verifyHere(request),
     failure: (_, errorCode) => verifyReplicaResponse({ errorCode }),
