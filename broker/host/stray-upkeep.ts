@@ -121,7 +121,7 @@ export class StrayUpkeep {
     const id = { topicId: topic.id, partition };
     const tail = (notes.tail ??= await readTail(store, folder.path, () => tasks.isStopped));
     // A former partition with this number has lost records. The log start of the present one has not deleted them.
-    if (Math.max(tail.epoch, -1) < (topic.fold?.history[partition]?.lossEpoch ?? -1)) return onlyCopy;
+    if (tail.epoch < (topic.fold?.history[partition]?.lossEpoch ?? -1)) return onlyCopy;
     const start = await this.#logStart(id);
     const state = this.#stateOf(id);
     if (start === undefined || state === undefined || tasks.isStopped) return undefined;

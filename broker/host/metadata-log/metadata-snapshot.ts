@@ -100,6 +100,8 @@ export async function writeSnapshot(
   } finally {
     file.close();
   }
+  // The snapshot forgets which topics were deleted. So their renamed directories must not get their names back in a power cut.
+  await disk.syncDirectory(folder.slice(0, folder.lastIndexOf('/')));
   disk.rename(partPath, `${folder}/${snapshotName(id)}`);
   await disk.syncDirectory(folder);
   return position;

@@ -11,6 +11,7 @@ export interface StrayTail {
   readonly endOffset: number;
   /** The offsets that are missing just before that batch. A raised base offset looks like such a gap. */
   readonly gap: number;
+  /** The leader epoch of that batch; -1 without one, or if damage has made it negative. */
   readonly epoch: number;
   /** That of the intact batch before it. No checksum covers either. */
   readonly epochBefore?: number | undefined;
@@ -46,7 +47,7 @@ async function tailOfFile(
       if (isDamagedRange(step)) tail = { ...tail, isCutOff: true };
       else {
         const endOffset = batchLastOffset(step.bytes, step.start) + 1;
-        const epoch = batchLeaderEpoch(step.bytes, step.start);
+        const epoch = Math.max(-1, batchLeaderEpoch(step.bytes, step.start));
         const gap = batchBaseOffset(step.bytes, step.start) - Math.max(tail.endOffset, firstOffset);
         tail = joined(tail, { endOffset, gap, epoch, isCutOff: false });
       }

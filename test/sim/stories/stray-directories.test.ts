@@ -332,3 +332,39 @@ story('a raised base offset in its last batch does not keep a stray directory', 
   await copyFolder(cluster)(() => raiseLast(cluster, 'baseOffset'));
   await assertLeft(cluster);
 });
+
+story('a negative leader epoch does not keep a stray directory whose records are deleted', async (actors) => {
+  const { cluster, client } = actors;
+  await begin(actors, [2, 3]);
+  await copyFolder(cluster)(async () => {
+    const { disk } = cluster.machine(3);
+    const path = `${stray}/${segmentName(2)}.log`;
+    const bytes = disk.readFile(path).fill(0x80, 12, 13);
+    // The end of the file is damaged too.
+    await replaceFile(disk, path, Buffer.concat([bytes, Buffer.alloc(100, 1)]));
+    await cluster.until(() => cluster.partition().isr.length === 1);
+    await client.at(2).deleteRecords(orders, 3);
+  });
+  await assertLeft(cluster);
+});
+
+scenarioWith('metadata.log.max.record.bytes.between.snapshots=1', 'log.message.timestamp.type=LogAppendTime')(
+  'a power cut after a snapshot of the metadata leaves no directory of a deleted topic',
+  async (actors) => {
+    const { cluster, admin } = actors;
+    await begin(actors, [2, 3], { 'file.delete.delay.ms': '20000' });
+    await cluster.broker(3).storage.checkpointer.run();
+    await cluster.world.sleep(manyPassesMs);
+    const { log } = cluster.broker(3).quorum!;
+    const before = log.endOffset;
+    // The write-ahead log notes the deletion too. Its write is slower than the snapshot.
+    mock.method(cluster.broker(3).storage.store.wal, 'commit', () => undefined);
+    const deletion = admin.deleteTopic();
+    while (log.snapshot!.endOffset <= before) await cluster.world.sleep(1);
+    cluster.cutPower(3);
+    await deletion;
+    await cluster.start([3]);
+    await assertLeft(cluster);
+    assert.deepEqual(cluster.folders(3), []);
+  },
+);
