@@ -66,8 +66,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a follower fetches before its records are on its disk',
     file: `${host}/follower/partition-follower.ts`,
-    find: '(acknowledgeableOffset >= log.logEndOffset && !this.#start.isPending)',
-    replace: '(acknowledgeableOffset >= 0 || log.closed)',
+    find: 'this.stored.acknowledgeableOffset >= this.stored.log.logEndOffset',
+    replace: 'true',
     expects: lacksCommitted,
   },
   {

@@ -170,15 +170,17 @@ export class PartitionFollower implements ReadablePartition {
   /** Retention may move the log start between a request and its response. That only delays the next request. */
   get #takesResponses(): boolean {
     const { isRewriting, offline } = this.#replica;
-    const { mode, stored } = this;
-    if (isRewriting || offline || mode.awaitsCheckpoint) return false;
-    return stored.acknowledgeableOffset >= stored.log.logEndOffset || mode.current === 'copy';
+    if (isRewriting || offline || this.mode.awaitsCheckpoint) return false;
+    return this.#hasRecordsOnDisk || this.mode.current === 'copy';
+  }
+
+  get #hasRecordsOnDisk(): boolean {
+    return this.stored.acknowledgeableOffset >= this.stored.log.logEndOffset;
   }
 
   /** True if everything in the log and its start offset are on the disk, or the disk has failed. */
   get isFlushed(): boolean {
-    const { log, acknowledgeableOffset } = this.stored;
-    return this.#replica.offline || (acknowledgeableOffset >= log.logEndOffset && !this.#start.isPending);
+    return this.#replica.offline || (this.#hasRecordsOnDisk && !this.#start.isPending);
   }
 
   /** Epoch of the last record, -1 without records. A leader epoch that began here without records does not count. */
