@@ -178,9 +178,11 @@ export class StrayUpkeep {
     const { image, replicas, leaderOffsets } = this.#options;
     const state = this.#stateOf(id);
     if (state === undefined) return undefined;
+    // Only damage gives such an epoch. The leader would answer a negative one with its log end.
+    if (epoch < 0 || epoch > state.leaderEpoch) return false;
     const hasLoss = epoch < lossEpochOf(state);
     // Without a repair, a sole replica has copied nothing. It may have begun again at offset 0, even in the same leader epoch.
-    if (epoch > state.leaderEpoch || (!hasLoss && this.#isAlone(state))) return false;
+    if (!hasLoss && this.#isAlone(state)) return false;
     const question = { ...id, leaderEpoch: state.leaderEpoch, epoch };
     const [found] = await findEpochEnds({ image, replicas, peers: leaderOffsets.peers }, [question]);
     if (found === undefined) return undefined;

@@ -300,36 +300,40 @@ story(
   },
 );
 
-const headerByteOf = { baseOffset: 6, leaderEpoch: 14 };
+const headerByteOf = { baseOffset: 6, signOfEpoch: 12, leaderEpoch: 14 };
 
-/** Raises a field of the last batch in the stray directory, which has a segment of its own. */
-async function raiseLast(cluster: ScriptedCluster, field: keyof typeof headerByteOf): Promise<void> {
+/** Sets the highest bit of a byte in the last batch in the stray directory, which has a segment of its own. */
+async function damageLast(cluster: ScriptedCluster, field: keyof typeof headerByteOf): Promise<void> {
   const file = cluster.machine(3).disk.open(`${stray}/${segmentName(2)}.log`, 'write');
-  file.writeSync([Uint8Array.of(16)], headerByteOf[field]);
+  file.writeSync([Uint8Array.of(0x80)], headerByteOf[field]);
   await file.sync().finally(() => file.close());
 }
 
 story('a damaged leader epoch in its last batch does not keep a stray directory', async (actors) => {
   const { cluster } = actors;
   await begin(actors, [2, 3]);
-  await copyFolder(cluster)(() => raiseLast(cluster, 'leaderEpoch'));
+  await copyFolder(cluster)(() => damageLast(cluster, 'leaderEpoch'));
   await assertLeft(cluster);
 });
 
-story('a damaged leader epoch does not end a stray directory whose last batch is lost', async (actors) => {
-  const { cluster } = actors;
-  await loseThird(actors);
-  await write(actors, 'fourth');
-  await cluster.stop(3);
-  await raiseLast(cluster, 'leaderEpoch');
-  await cluster.start([3]);
-  await assertLeft(cluster, 'first', 'second', 'third');
-});
+for (const [name, field] of [
+  ['raised', 'leaderEpoch'],
+  ['negative', 'signOfEpoch'],
+] as const)
+  story(`a ${name} leader epoch does not end a stray directory whose last batch is lost`, async (actors) => {
+    const { cluster } = actors;
+    await loseThird(actors);
+    await write(actors, 'fourth');
+    await cluster.stop(3);
+    await damageLast(cluster, field);
+    await cluster.start([3]);
+    await assertLeft(cluster, 'first', 'second', 'third');
+  });
 
 story('a raised base offset in its last batch does not keep a stray directory', async (actors) => {
   const { cluster } = actors;
   await begin(actors, [2, 3]);
-  await copyFolder(cluster)(() => raiseLast(cluster, 'baseOffset'));
+  await copyFolder(cluster)(() => damageLast(cluster, 'baseOffset'));
   await assertLeft(cluster);
 });
 
@@ -337,11 +341,11 @@ story('a negative leader epoch does not keep a stray directory whose records are
   const { cluster, client } = actors;
   await begin(actors, [2, 3]);
   await copyFolder(cluster)(async () => {
+    await damageLast(cluster, 'signOfEpoch');
+    // The end of the file is damaged too.
     const { disk } = cluster.machine(3);
     const path = `${stray}/${segmentName(2)}.log`;
-    const bytes = disk.readFile(path).fill(0x80, 12, 13);
-    // The end of the file is damaged too.
-    await replaceFile(disk, path, Buffer.concat([bytes, Buffer.alloc(100, 1)]));
+    await replaceFile(disk, path, Buffer.concat([disk.readFile(path), Buffer.alloc(100, 1)]));
     await cluster.until(() => cluster.partition().isr.length === 1);
     await client.at(2).deleteRecords(orders, 3);
   });
