@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { cached } from '../../support/cache.ts';
 import { mustRun } from '../../support/process.ts';
 import { docker, ensureDocker } from '../../support/programs/docker-engine.ts';
-import { ensureBaseImage } from '../../support/programs/images.ts';
+import { baseImage, ensureBaseImage } from '../../support/programs/images.ts';
 import { root } from '../../support/repository.ts';
 
 export interface Released {
@@ -22,10 +22,14 @@ async function saveImage(source: string, image: string, archive: string): Promis
   const engine = await ensureDocker();
   try {
     await ensureBaseImage();
-    await docker(
-      ['build', '--quiet', '--build-arg', `NPM_CONFIG_REGISTRY=${registry}`, '--tag', image, source],
-      limits,
-    );
+    // A machine without an image registry has only today's base image, and not the patch release of Node that the old Dockerfile names.
+    const values = [
+      '--build-arg',
+      `NPM_CONFIG_REGISTRY=${registry}`,
+      '--build-arg',
+      `NODE_IMAGE=${baseImage}`,
+    ];
+    await docker(['build', '--quiet', ...values, '--tag', image, source], limits);
     await docker(['save', '--output', archive, image], limits);
   } finally {
     await engine.stop();
