@@ -9,6 +9,8 @@ import { BusyLogs, type BusyShape, busyTopic } from './busy-logs.ts';
 const many: BusyShape = inCi({ logs: 400, walFileBytes: 4 << 20 }, { logs: 3000, walFileBytes: 32 << 20 });
 /** In this time, each log gets about 128 KiB. */
 const roundMs = many.logs * 2.6;
+/** During a checkpoint, the write-ahead log gets about 37 of the 50 MB/s. So the producers' backlog grows with the length of that checkpoint. */
+const slowestMsMax = inCi(500, 1250);
 const few: BusyShape = { logs: 40, walFileBytes: 2 << 20 };
 
 test(`checkpoints of ${many.logs} busy logs do not stop the writes`, (t) =>
@@ -19,7 +21,7 @@ test(`checkpoints of ${many.logs} busy logs do not stop the writes`, (t) =>
     t.diagnostic(JSON.stringify({ ...period, walFiles: busy.walFiles }));
     assert.ok(period.syncs / period.megabytes < 12, `${period.syncs} syncs for ${period.megabytes} MB`);
     assert.ok(period.longestStopMs < 120, `no write was acknowledged for ${period.longestStopMs} ms`);
-    assert.ok(period.slowestMs < 500, `a write took ${period.slowestMs} ms`);
+    assert.ok(period.slowestMs < slowestMsMax, `a write took ${period.slowestMs} ms`);
     assert.ok(busy.walFiles <= 32);
   }));
 
