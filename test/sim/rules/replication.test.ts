@@ -346,6 +346,7 @@ withSnapshots(
     await admin.trimMetadataLog();
     await cluster.start([3]);
     await cluster.create(orders, [3]);
+    await cluster.until(() => cluster.replica(3).leader !== undefined);
     await client.write(3, 'new');
     assert.deepEqual(await client.read(3), ['new']);
     assert.deepEqual(cluster.folders(3), ['orders-0', 'orders-0 stray', 'orders-1']);
